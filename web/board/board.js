@@ -1,11 +1,11 @@
 /** The board: the organiser's console and the help desk. It makes the same calls as `pinfold admin`. */
 
 import { applyBrand } from "../lib/brand.js";
-import { button } from "../lib/dom.js";
+import { button, make } from "../lib/dom.js";
 import words from "../words/board/main.js";
 import { connect } from "./client.js";
-import { describeError } from "./desk/action.js";
 import { forgetDrafts } from "./drafts.js";
+import { describeError, showError } from "./errors.js";
 import { find } from "./parts.js";
 import { startRouter } from "./router.js";
 import { signIn } from "./signin.js";
@@ -15,9 +15,11 @@ import { Store } from "./store.js";
 /** @typedef {(method: string, request?: Message, patience?: number) => Promise<Message>} Call the help desk's untyped call; the default service is OperatorService */
 /** @typedef {(...roles: string[]) => boolean} May whether the operator has one of these roles, or the permission "organiser" */
 
-/** @param {string} text "" to clear it */
-function problem(text) {
-	find("#problem").replaceChildren(...text ? [text, " ", button(words.close, () => problem(""))] : []);
+/** @param {unknown} [error] without one, the message is cleared */
+function problem(error) {
+	const text = make("span");
+	showError(text, error);
+	find("#problem").replaceChildren(...describeError(error) ? [text, " ", button(words.close, () => problem())] : []);
 }
 
 /** Serves an operator until they are signed out. @param {import("./signin.js").Operator} operator @returns {Promise<string>} why that happened */
@@ -32,7 +34,7 @@ async function serve(operator) {
 	return operator.ended.reason;
 }
 
-addEventListener("problem", event => problem(describeError(/** @type {CustomEvent} */ (event).detail)));
+addEventListener("problem", event => problem(/** @type {CustomEvent} */ (event).detail));
 
 document.title = words.title;
 void applyBrand();
@@ -40,5 +42,5 @@ for (let why = "";;) {
 	find("#menu").replaceChildren();
 	why = await serve(await signIn(find("main"), why));
 	for (const dialog of document.querySelectorAll("dialog")) dialog.close();
-	problem("");
+	problem();
 }

@@ -2,9 +2,10 @@
 
 import { fill, make } from "../lib/dom.js";
 import { locale } from "../lib/words.js";
+import consoleWords from "../words/board/console.js";
 import words from "../words/board/main.js";
 import { standings } from "./menu.js";
-import { count } from "./parts.js";
+import { count, more } from "./parts.js";
 
 /** @typedef {import("../lib/api.js").Message} Message */
 
@@ -23,8 +24,8 @@ function tile(name) {
 	const value = make("strong"), note = make("small");
 	return {
 		element: make("div", {}, make("dt", {}, name), make("dd", {}, value, note)),
-		/** @param {string} text @param {string} more */
-		set: (text, more) => [value.textContent, note.textContent] = [text, more],
+		/** @param {string} text @param {string} hint */
+		set: (text, hint) => [value.textContent, note.textContent] = [text, hint],
 	};
 }
 
@@ -42,6 +43,7 @@ export function games() {
 	const taps = tile(words.taps), friendships = tile(words.friendships), waiting = tile(words.waiting), steps = tile(words.steps);
 	const parts = make("ul", { className: "parts" }), outcomes = make("tbody"), hourly = curve();
 	taps.element.append(hourly.svg);
+	steps.element.hidden = true; // until a pin has counted some
 	/** Halves by the minute, from every gateway that has answered: one that was just started knows no others. @type {Map<number, number>} */
 	const halves = new Map();
 
@@ -64,13 +66,14 @@ export function games() {
 	}
 
 	return {
-		element: make("section", { id: "games" }, make("h2", {}, words.games),
+		element: make("section", { id: "games" },
 			make("dl", { className: "tiles" }, ...[taps, friendships, waiting, steps].map(one => one.element)),
-			make("div", {}, make("h3", {}, words.parts), parts), make("div", {}, make("h3", {}, words.halves), make("table", { className: "board" }, outcomes))),
+			more(consoleWords.technical, make("h2", {}, words.parts), parts, make("h2", {}, words.halves), make("table", { className: "board" }, outcomes))),
 		/** What could not be asked stays as it was. @param {import("../lib/messages.js").GetStateResponse} state */
 		show(state) {
 			showPace(state);
 			if (state.outcomes) showOutcomes(state.outcomes);
+			if (state.steps) steps.element.hidden = !Number(state.steps.days);
 			if (state.steps) steps.set(short.format(Number(state.steps.steps)), words.days({ days: Number(state.steps.days), goals: Number(state.steps.goals) }));
 			const all = standings(state);
 			fill(parts, all, () => all.map(({ fresh, text }) => make("li", { className: fresh ? "fresh" : "" }, text)));

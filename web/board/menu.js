@@ -1,11 +1,12 @@
 /** The board's side bar: the links to its pages, the gateway's health and the operator. On a phone, it folds into one button. */
 
 import { Refused } from "../lib/api.js";
-import { button, make } from "../lib/dom.js";
+import { button, fill, make } from "../lib/dom.js";
 import boardWords from "../words/board/main.js";
 import words from "../words/board/console.js";
 import { formatTime, withEventTimes } from "./dates.js";
-import { count, find } from "./parts.js";
+import { icon } from "./icons.js";
+import { count, find, technical } from "./parts.js";
 
 const state = "OperatorService/GetState";
 /** The open reports and the mail are checked once in this many rounds of polling. */
@@ -17,11 +18,18 @@ export const standings = ({ parts }) => parts.map(({ part, standing, lag }) => {
 	return { fresh: name === "fresh", text: `${part}: ${boardWords.standings[name]}${name === "behind" ? ` ${count(lag)}` : ""}` };
 });
 
-/** @param {import("./router.js").Board} board @param {import("./router.js").PageName[]} pages @param {() => Promise<void>} signOut */
-export function menu({ api, store, may, operator }, pages, signOut) {
-	const links = pages.map(name => make("a", { href: `#${name}`, id: `tab-${name}`, onclick: () => fold(true) }, words.pages[name]));
+/** @typedef {{ name: import("./router.js").PageName, stage?: import("./router.js").Stage }} Item */
+
+/** Groups the links under the headings of their stages. @param {Item[]} items @param {HTMLElement[]} links */
+const byStage = (items, links) => Array.from(new Set(items.map(({ stage }) => stage)), stage => make("div", stage && { role: "group", ariaLabel: words.stages[stage] },
+	stage && make("small", { ariaHidden: "true" }, words.stages[stage]), ...links.filter((_, i) => items[i].stage === stage)));
+
+/** @param {import("./router.js").Board} board @param {Item[]} items @param {() => Promise<void>} signOut */
+export function menu({ api, store, may, operator }, items, signOut) {
+	const pages = items.map(({ name }) => name);
+	const links = pages.map(name => make("a", { href: `#${name}`, id: `tab-${name}`, onclick: () => fold(true) }, icon(name), words.pages[name]));
 	const reports = [0, 1].map(() => make("span", { className: "count", hidden: true })), health = make("p", { id: "health" }), until = make("span");
-	const status = make("p", { id: "state", role: "status" });
+	const status = make("div", { id: "state", role: "status" });
 	const toggle = button(words.menu, () => fold(toggle.ariaExpanded === "true"), { id: "menu-toggle", ariaExpanded: "false" });
 	const seesState = may("support", "audit", "direct");
 	let silentSince = 0, mailFails = false, jobFails = false;
@@ -39,18 +47,18 @@ export function menu({ api, store, may, operator }, pages, signOut) {
 	}
 	addEventListener("reports", event => showReports(/** @type {CustomEvent<number>} */ (event).detail), { signal: operator.ended });
 
-	/** Returns what is wrong with the gateway, or "". */
+	/** Returns what is wrong with the gateway: nothing, or a sentence and any technical details. */
 	function trouble() {
 		const error = store.error(state), response = store.get(state);
 		silentSince = error ? silentSince || Date.now() : 0;
-		if (error) return error instanceof Refused && error.reason === "LOG_FULL" ? boardWords.diskFull : boardWords.silent({ time: formatTime(silentSince, "clock") });
+		if (error) return [error instanceof Refused && error.reason === "LOG_FULL" ? boardWords.diskFull : boardWords.silent({ time: formatTime(silentSince, "clock") })];
 		const problems = response ? [...standings(response).filter(({ fresh }) => !fresh).map(({ text }) => text), ...response.problems] : [];
-		return problems.length ? words.tellVolunteer({ problems: withEventTimes(problems.join("; ")) }) : "";
+		return problems.length ? [words.tellVolunteer, ...problems.map(withEventTimes)] : [];
 	}
 
 	return {
-		elements: [toggle, make("nav", { id: "tabs", ariaLabel: words.menu }, ...links), health, make("footer", {},
-			make("p", { id: "operator" }, make("strong", {}, make("bdi", {}, operator.label)), " ", !may("organiser") && make("span", {}, operator.roles.join(", ")), " ", until), button(boardWords.forget, signOut))],
+		elements: [toggle, make("nav", { id: "tabs", ariaLabel: words.menu }, ...byStage(items, links)), health, make("footer", {},
+			make("p", { id: "operator" }, make("strong", {}, make("bdi", {}, operator.label)), " ", !may("organiser") && !operator.enrolment && make("span", {}, operator.roles.join(", ")), " ", until), button(boardWords.forget, signOut))],
 		/** The banner above the page, which is empty while the gateway is healthy. */
 		status,
 		/** @type {import("./store.js").Source[]} */
@@ -62,8 +70,9 @@ export function menu({ api, store, may, operator }, pages, signOut) {
 		},
 
 		render() {
-			const wrong = trouble(), left = operator.ends - store.now();
-			if (status.textContent !== wrong) status.textContent = wrong;
+			const [wrong, ...details] = trouble(), left = operator.ends - store.now();
+			fill(status, [wrong, details.length > 0], () => [...wrong ? [new Text(wrong)] : [], ...details.length ? [technical("")] : []]);
+			status.querySelector(".technical")?.replaceChildren(details.join("; ")); // the details stay open while their figures change
 			health.textContent = mailFails ? boardWords.mailFails : store.get(state) && !wrong && !jobFails ? boardWords.well : "";
 			health.className = mailFails ? "failing" : "";
 			find("main").classList.toggle("old", silentSince > 0);

@@ -4,7 +4,7 @@ import { refreshBrand, setTitle } from "../lib/brand.js";
 import { make } from "../lib/dom.js";
 import words from "../words/board/console.js";
 import { loadZone, zoneVersion } from "./dates.js";
-import { describeError } from "./desk/action.js";
+import { showError } from "./errors.js";
 import { menu } from "./menu.js";
 import { find } from "./parts.js";
 
@@ -24,32 +24,36 @@ import { find } from "./parts.js";
  * @property {(round: number) => unknown} [tick] is called after each round of polling
  */
 /** @typedef {keyof typeof words.pages} PageName */
+/** @typedef {keyof typeof words.stages} Stage */
 
 const anyRole = ["register", "support", "audit", "direct"];
 /** The time zone is loaded again once in this many rounds of polling. */
 const zoneRounds = 15;
 
-/** The pages in the order of the menu. Each one's code is loaded on demand. @type {Record<PageName, { roles: string[], load: () => Promise<{ page: (board: Board) => Page }> }>} */
+/**
+ * The pages in the order of the menu. Each one's code is loaded on demand.
+ * @type {Record<PageName, { stage?: Stage, roles: string[], load: () => Promise<{ page: (board: Board) => Page }> }>}
+ */
 const pages = {
 	overview: { roles: ["organiser"], load: () => import("./pages/overview.js") },
-	guests: { roles: ["organiser"], load: () => import("./pages/guests.js") },
-	mail: { roles: ["organiser"], load: () => import("./pages/mail.js") },
-	print: { roles: ["organiser"], load: () => import("./pages/print.js") },
-	poster: { roles: ["organiser"], load: () => import("./pages/poster.js") },
-	look: { roles: ["organiser"], load: () => import("./pages/look.js") },
-	rules: { roles: ["organiser"], load: () => import("./pages/rules.js") },
-	desk: { roles: anyRole, load: () => import("./pages/desk.js") },
-	moderation: { roles: ["support"], load: () => import("./pages/moderation.js") },
-	results: { roles: ["support", "audit", "direct"], load: () => import("./pages/results.js") },
-	staff: { roles: ["organiser"], load: () => import("./pages/staff.js") },
-	services: { roles: ["support", "audit", "direct"], load: () => import("./pages/services.js") },
+	rules: { stage: "setUp", roles: ["organiser"], load: () => import("./pages/rules.js") },
+	look: { stage: "setUp", roles: ["organiser"], load: () => import("./pages/look.js") },
+	staff: { stage: "setUp", roles: ["organiser"], load: () => import("./pages/staff.js") },
+	guests: { stage: "invite", roles: ["organiser"], load: () => import("./pages/guests.js") },
+	poster: { stage: "invite", roles: ["organiser"], load: () => import("./pages/poster.js") },
+	mail: { stage: "invite", roles: ["organiser"], load: () => import("./pages/mail.js") },
+	print: { stage: "invite", roles: ["organiser"], load: () => import("./pages/print.js") },
+	desk: { stage: "during", roles: anyRole, load: () => import("./pages/desk.js") },
+	moderation: { stage: "during", roles: ["support"], load: () => import("./pages/moderation.js") },
+	services: { stage: "during", roles: ["support", "audit", "direct"], load: () => import("./pages/services.js") },
+	results: { stage: "after", roles: ["support", "audit", "direct"], load: () => import("./pages/results.js") },
 };
 
 /** Shows the menu and the pages until the operator is signed out. @param {Board} board @param {() => Promise<void>} signOut */
 export function startRouter(board, signOut) {
 	const { store, may, operator: { ended: signal } } = board;
 	const allowed = /** @type {PageName[]} */ (Object.keys(pages)).filter(name => may(...pages[name].roles));
-	const side = menu(board, allowed, signOut), failure = make("p", { className: "error", role: "alert" });
+	const side = menu(board, allowed.map(name => ({ name, stage: pages[name].stage })), signOut), failure = make("div", { className: "error", role: "alert" });
 	/** @type {Map<PageName, Page>} */
 	const created = new Map();
 	/** @type {Page | undefined} */
@@ -59,8 +63,7 @@ export function startRouter(board, signOut) {
 	function render() {
 		side.render();
 		const errors = (current?.needs ?? []).filter(source => !side.needs.includes(source)).map(source => store.error(source));
-		const text = describeError(errors.find(Boolean));
-		if (failure.textContent !== text) failure.textContent = text;
+		showError(failure, errors.find(Boolean));
 		current?.render?.();
 	}
 
@@ -76,7 +79,7 @@ export function startRouter(board, signOut) {
 	async function show(moveFocus) {
 		const { name } = address(), mine = ++turn, zoneLoaded = refreshZone();
 		const { page: create } = await pages[name].load().catch(error => {
-			failure.textContent = words.loadFailed;
+			showError(failure, new Error(words.loadFailed));
 			throw error;
 		});
 		if (!zoneVersion) await zoneLoaded;

@@ -55,10 +55,10 @@ declare module "*/words/board/attendee-mail.js" {
 declare module "*/words/board/console.js" {
 	const words: {
 		"pages": Phrases<"desk" | "guests" | "look" | "mail" | "moderation" | "overview" | "poster" | "print" | "results" | "rules" | "services" | "staff">;
-		"tellVolunteer": Template<"problems">;
+		"stages": Phrases<"after" | "during" | "invite" | "setUp">;
 		"theirChange": Template<"field">;
 		"theirValue": Template<"field" | "value">;
-	} & Phrases<"cancel" | "close" | "conflict" | "discard" | "justNow" | "loadFailed" | "menu" | "save" | "saved" | "stale" | "unsaved">;
+	} & Phrases<"cancel" | "close" | "conflict" | "discard" | "justNow" | "loadFailed" | "menu" | "more" | "save" | "saved" | "stale" | "technical" | "tellVolunteer" | "unsaved">;
 	export default words;
 }
 
@@ -278,6 +278,7 @@ declare module "*/words/board/main.js" {
 		"days": Template<"days" | "goals">;
 		"details": Phrases<"email" | "name" | "organisation" | "ticket">;
 		"done": Template<"act">;
+		"errors": Phrases<"NOT_ALLOWED" | "NOT_CONFIGURED" | "STALE" | "TOO_MANY_PINS">;
 		"events": {
 			"AWARD_GIVEN": Template<"award" | "friends">;
 			"AWARD_REVOKED": Template<"award" | "reason">;
@@ -312,7 +313,7 @@ declare module "*/words/board/main.js" {
 		"tap": Template<"pin" | "time">;
 		"type": Template<"end">;
 		"until": Template<"time">;
-	} & Phrases<"about" | "already" | "award" | "back" | "cancelled" | "changedElsewhere" | "checkByInvitation" | "checkByTimeline" | "close" | "codeQR" | "codeUntilClose" | "copyLink" | "diskFull" | "else" | "erased" | "findFirst" | "forget" | "friendships" | "games" | "halves" | "hardware" | "identityChecked" | "joined" | "joinedMeanwhile" | "lastHour" | "localLink" | "lostPhone" | "mailFails" | "mayNotFind" | "more" | "no" | "noMatch" | "nobody" | "notArrived" | "notFound" | "notJoined" | "notRetired" | "only" | "parts" | "reason" | "recoverHint" | "refused" | "reinstateHint" | "reissueHint" | "requestExpired" | "retired" | "revoked" | "separator" | "showInvitation" | "software" | "steps" | "taps" | "timeUnknown" | "timeline" | "title" | "unavailable" | "unnamed" | "unpaired" | "unpairedMeans" | "waiting" | "wanted" | "wearer" | "well" | "who" | "whoByID" | "worn">;
+	} & Phrases<"about" | "already" | "award" | "back" | "cancelled" | "changedElsewhere" | "checkByInvitation" | "checkByTimeline" | "close" | "codeQR" | "codeUntilClose" | "copyLink" | "diskFull" | "else" | "erased" | "findFirst" | "forget" | "friendships" | "halves" | "hardware" | "identityChecked" | "joined" | "joinedMeanwhile" | "lastHour" | "localLink" | "lostPhone" | "mailFails" | "mayNotFind" | "more" | "no" | "noMatch" | "nobody" | "notArrived" | "notFound" | "notJoined" | "notRetired" | "only" | "pageFailed" | "parts" | "reason" | "recoverHint" | "refused" | "reinstateHint" | "reissueHint" | "requestExpired" | "retired" | "revoked" | "separator" | "serverFailed" | "showInvitation" | "software" | "steps" | "taps" | "timeUnknown" | "timeline" | "title" | "unavailable" | "unnamed" | "unpaired" | "unpairedMeans" | "waiting" | "wanted" | "wearer" | "well" | "who" | "whoByID" | "worn">;
 	export default words;
 }
 
@@ -331,7 +332,6 @@ declare module "*/words/board/moderation.js" {
 
 declare module "*/words/board/overview.js" {
 	const words: {
-		"askVolunteer": Template<"request">;
 		"attention": {
 			"audit_broken": [string, string];
 			"audit_failed": [string, string];
@@ -378,10 +378,13 @@ declare module "*/words/board/overview.js" {
 		"lastBackup": Template<"when">;
 		"mayChange": Template<"time">;
 		"notJoined": Template<"n">;
+		"request": Template<"request">;
 		"sending": Template<"n">;
 		"states": Phrases<"done" | "next" | "todo">;
 		"steps": {
+			"announce": [string, string];
 			"audit": [string, string];
+			"contacts": [string, string];
 			"dates": [string, string];
 			"desk": [string, string];
 			"finish": [string, string];
@@ -401,7 +404,7 @@ declare module "*/words/board/overview.js" {
 			"winners": [string, string];
 		};
 		"unsent": Template<"n">;
-	} & Phrases<"after" | "before" | "calm" | "copyLink" | "during" | "getReady" | "invited" | "joined" | "localTrial" | "mailed" | "met" | "needsAttention" | "noTapsYet" | "onlyGuests" | "openWall" | "orPoster" | "places" | "realAccount" | "scan" | "toGuests" | "trialQR" | "tryIt" | "whySpare">;
+	} & Phrases<"after" | "askVolunteer" | "before" | "calm" | "copyLink" | "during" | "getReady" | "invited" | "joined" | "localTrial" | "mailed" | "met" | "needsAttention" | "noTapsYet" | "onlyGuests" | "openWall" | "orPoster" | "places" | "realAccount" | "scan" | "toGuests" | "trialQR" | "tryIt" | "whySpare">;
 	export default words;
 }
 
@@ -459,7 +462,6 @@ declare module "*/words/board/results.js" {
 		"audit": {
 			"findings": Template<"all" | "shown">;
 			"kinds": Phrases<"CLONED_KEY">;
-			"record": Template<"n">;
 			"upTo": Template<"time">;
 			"verdicts": {
 				"broken": [string, string];
@@ -471,9 +473,10 @@ declare module "*/words/board/results.js" {
 		"closes": Template<"when">;
 		"closing": {
 			"closedAt": Template<"time">;
+			"mails": Template<"n">;
 			"scheduled": Template<"time">;
 			"uploads": Template<"time">;
-		} & Phrases<"action" | "confirm" | "done" | "final" | "keeps" | "noUploads" | "stale" | "stops" | "title" | "unopened" | "unscheduled" | "yes">;
+		} & Phrases<"action" | "confirm" | "done" | "final" | "keeps" | "noUploads" | "remind" | "stale" | "stops" | "title" | "unopened" | "unscheduled" | "yes">;
 		"finish": {
 			"advice": Template<"day">;
 			"destroyedItems": [string, string, string, string];
@@ -482,7 +485,7 @@ declare module "*/words/board/results.js" {
 			"keptItems": [string, string, string, string];
 			"possible": Template<"time">;
 			"steps": [string, string];
-		} & Phrases<"action" | "adviceUndated" | "confirm" | "copies" | "destroyed" | "destroys" | "first" | "interrupted" | "keeps" | "kept" | "keyCopy" | "mayLeave" | "mistyped" | "noReport" | "refused" | "soon" | "summary" | "title" | "type" | "word" | "yes">;
+		} & Phrases<"about" | "action" | "adviceUndated" | "confirm" | "copies" | "destroyed" | "destroys" | "first" | "interrupted" | "keeps" | "kept" | "keyCopy" | "mayLeave" | "mistyped" | "noReport" | "refused" | "soon" | "summary" | "title" | "type" | "word" | "yes">;
 		"finishedOn": Template<"day">;
 		"opens": Template<"when">;
 	} & Phrases<"closed" | "finishing" | "notFinished" | "open">;

@@ -175,7 +175,7 @@ func TestBoardJourney(t *testing.T) {
 	olga.opens("Results")
 	olga.clicks("Close the event now")
 	olga.clicks("Close it")
-	olga.reads("The event closed on", "Ana Silva", "Ben Okafor", "at least 30 days")
+	olga.reads("The event closed on", "Ana Silva", "Ben Okafor", "so that attendees can save their contacts")
 	olga.clicks("Run the audit")
 	olga.reads("Clean")
 	olga.clicks("Create the report")

@@ -3,6 +3,7 @@
 package browser
 
 import (
+	_ "embed"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -84,7 +85,22 @@ func (o officer) downloads(t *testing.T, button, name string) string {
 	return harness.ReadText(t, path)
 }
 
-// checkPage checks the page's keyboard order, names and contrast on a laptop, and its contrast, touch targets and width on a phone.
+//go:embed scripts/developer.js
+var developerText string
+
+// isShort checks that a page shows at most 120 words besides the menu.
+func (o officer) isShort() {
+	o.Helper()
+	const most = 120
+	text := evaluate[string](o.window, `document.querySelector("main").innerText`)
+	if n := len(strings.Fields(text)); n > most {
+		o.Errorf("the page has %d words, want at most %d:\n%s", n, most, text)
+	} else {
+		o.Logf("%s has %d words", evaluate[string](o.window, `location.hash`), n)
+	}
+}
+
+// checkPage checks the page's wording, keyboard order, names and contrast on a laptop, and its contrast, touch targets and width on a phone.
 // With -shots, it saves the whole page in light and dark on a laptop, and in light on a phone.
 func (o officer) checkPage(name string) {
 	o.Helper()
@@ -94,6 +110,9 @@ func (o officer) checkPage(name string) {
 		}
 	}
 	resize(1280)
+	for _, text := range evaluate[[]string](o.window, developerText) {
+		o.Errorf("%s shows the developer text %q", name, text)
+	}
 	o.checkView(name)
 	o.savePage(name + "-dark")
 	o.light("light")

@@ -141,7 +141,7 @@ func TestProxyStall(t *testing.T) {
 	if err := p.process.Signal(syscall.SIGSTOP); err != nil {
 		t.Fatal(err)
 	}
-	board.sees("The gateway has not answered since")
+	board.sees("The server has not answered since")
 	board.picture("stalled-board")
 
 	p.stop()

@@ -1,12 +1,11 @@
 /** The dialogs of the help desk's actions: confirming one, and showing the code that it issues. */
 
-import { Refused } from "../../lib/api.js";
 import { codeLink, grouped } from "../../lib/code.js";
 import { ask, button, copy, make } from "../../lib/dom.js";
 import { qrCode } from "../../lib/qr.js";
 import { loadPublicURL } from "../../lib/site.js";
 import words from "../../words/board/main.js";
-import { formatTime, withEventTimes } from "../dates.js";
+import { formatTime } from "../dates.js";
 import { formatID, verbatim } from "./format.js";
 import { isLocal } from "../parts.js";
 
@@ -22,11 +21,7 @@ import { isLocal } from "../parts.js";
  * @property {() => HTMLElement[] | Promise<HTMLElement[]>} [fields] more content for the confirmation dialog
  */
 
-/** Words an error for the operator; "" if there is nothing to report. @param {any} error */
-export function describeError(error) {
-	if (!(error instanceof Refused)) return error?.message ?? "";
-	return error.passes ? words.unavailable : withEventTimes(error.message.replace(`${error.reason}: `, ""));
-}
+export { describeError } from "../errors.js";
 
 /** A required choice. @param {string} label @param {Record<string, string>} options texts by value */
 export const choice = (label, options) => make("label", {}, label, make("select", { required: true }, make("option", { value: "" }),

@@ -4,8 +4,8 @@ import { bar, button, fill, make } from "../../lib/dom.js";
 import consoleWords from "../../words/board/console.js";
 import words from "../../words/board/overview.js";
 import { fromNow } from "../dates.js";
-import { count, linkButton, pageHeader } from "../parts.js";
-import { attention } from "./overview/attention.js";
+import { count, linkButton, more, pageHeader } from "../parts.js";
+import { attention, describeRequest } from "./overview/attention.js";
 import { checklist } from "./overview/checklist.js";
 import { lines } from "./overview/lines.js";
 import { tryOnPhone } from "./overview/try.js";
@@ -40,12 +40,13 @@ function setText(node, text) {
 export function page({ api, store, may }) {
 	const title = make("span", {}, consoleWords.pages.overview), tiles = make("dl", { className: "tiles" });
 	const stepsTitle = make("h2"), steps = lines("ol"), problems = lines("ul");
+	const requests = make("div", { className: "stack" }), forVolunteer = more(consoleWords.technical, requests);
 	const calm = make("p", {}, words.calm), backup = make("p", { className: "quiet" });
 	const trial = button(words.tryIt, () => tryOnPhone(api, store.get(source)), { hidden: true });
 	const wall = Object.assign(linkButton(words.openWall, `/wall${location.search}`), { target: "_blank" });
 	const content = make("div", { className: "stack", hidden: true }, tiles, make("div", { className: "columns" },
 		make("section", { className: "card", id: "steps" }, stepsTitle, steps.element),
-		make("section", { className: "card", id: "attention" }, make("h2", {}, words.needsAttention), problems.element, calm, backup)));
+		make("section", { className: "card", id: "attention" }, make("h2", {}, words.needsAttention), problems.element, forVolunteer, calm, backup)));
 	return {
 		element: make("div", { id: "overview" }, pageHeader(title, trial, wall), content),
 		needs: [source],
@@ -58,6 +59,9 @@ export function page({ api, store, may }) {
 			setText(stepsTitle, list.title);
 			steps.show(list.steps);
 			problems.show(items);
+			const asked = items.filter(({ request }) => request);
+			fill(requests, asked, () => asked.map(describeRequest));
+			forVolunteer.hidden = !asked.length;
 			setText(backup, Number(o.lastBackupMs) ? words.lastBackup({ when: fromNow(Math.min(Number(o.lastBackupMs), now), now) }) : "");
 			[content.hidden, calm.hidden, problems.element.hidden, backup.hidden] = [false, items.length > 0, !items.length, !backup.textContent];
 			trial.hidden = !may("register") || !isJoinable(o.lifecycle);

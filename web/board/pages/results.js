@@ -19,18 +19,24 @@ const reloadRounds = 6;
 export function page(board) {
 	const { api, store, may } = board;
 	const winners = may("support", "audit") ? winnersPanel({ call: api.desk, may, openPerson }) : undefined;
-	const cards = [...may("audit") ? [auditCard(board)] : [], ...may("direct") ? [closingCard(board), finishCard(board)] : []];
-	const sections = [...may("audit", "direct") ? [reportPanel(board)] : [], ...cards.map(({ element }) => element)];
+	/** In the order of the work. @type {{ element: HTMLElement, render?: () => void }[]} */
+	const cards = [
+		...may("direct") ? [closingCard(board)] : [], ...may("audit", "direct") ? [{ element: reportPanel(board) }] : [],
+		...may("audit") ? [auditCard(board)] : [], ...may("direct") ? [finishCard(board)] : [],
+	];
+	const sections = cards.map(({ element }) => element);
 	const stage = Object.assign(chip(""), { hidden: true });
 	/** @type {import("../store.js").Source[]} */
-	const needs = may("audit") ? [source, "ResultService/GetAudit"] : [source];
+	const needs = [source];
+	if (may("audit")) needs.push("ResultService/GetAudit");
+	if (may("direct")) needs.push("AttendeeMailService/GetAttendeeMail");
 	return {
 		element: make("div", { id: "results" }, pageHeader(words.pages.results, stage),
 			make("div", { className: "stack" }, winners?.element, make("div", { className: "pairs" }, ...sections))),
 		needs,
 		render() {
 			const life = store.get(source);
-			for (const { render } of cards) render();
+			for (const { render } of cards) render?.();
 			winners?.showFinished(life?.stage === "STAGE_FINISHED");
 			if (life) [stage.textContent, stage.hidden] = [describeStage(life, store.now()), false];
 		},

@@ -1,8 +1,11 @@
 /** The problems on the Overview page, each with a link to its remedy or a request for the volunteer. */
 
+import { make } from "../../../lib/dom.js";
 import { format } from "../../../lib/message.js";
 import words from "../../../words/board/overview.js";
 import { pageURL } from "../../parts.js";
+
+/** @typedef {import("./lines.js").Line & { request?: string }} Problem the request is for the volunteer */
 
 const guests = pageURL("guests", { filter: "problems" }), mail = pageURL("mail");
 const finish = pageURL("results", { section: "finish" }), audit = pageURL("results", { section: "audit" });
@@ -15,9 +18,13 @@ const places = {
 	mail_paused: pageURL("mail"), mail_failed: pageURL("mail"), mail_refused: guests, links_held: guests, links_missing: guests,
 };
 
-/** It leaves out codes of a newer gateway. @param {import("../../../lib/messages.js").Attention[]} items @returns {import("./lines.js").Line[]} */
+/** It leaves out codes of a newer gateway. @param {import("../../../lib/messages.js").Attention[]} items @returns {Problem[]} */
 export const attention = items => items.filter(({ code }) => code in words.attention).map(({ code, count }) => {
 	const [problem, remedy] = words.attention[/** @type {keyof typeof words.attention} */ (code)];
 	const text = format(problem, { n: count }), place = places[code];
-	return place ? { id: code, text, link: [remedy, place] } : { id: code, text, hint: words.askVolunteer({ request: remedy }) };
+	return place ? { id: code, text, link: [remedy, place] } : { id: code, text, hint: words.askVolunteer, request: words.request({ request: remedy }) };
 });
+
+/** Describes a problem for the volunteer, with its flags and commands marked. @param {Problem} problem */
+export const describeRequest = ({ text, request = "" }) => make("p", {}, make("strong", {}, text), make("br"),
+	...request.split(/(--[a-z-]+|pinfold [a-z]+)/).map((part, i) => i % 2 ? make("code", {}, part) : part));

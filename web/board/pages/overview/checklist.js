@@ -54,6 +54,7 @@ function before(o, life, now) {
 const during = (o, life, now) => [
 	...before(o, life, now).filter(({ done, need }) => !done && !need),
 	{ id: "wall", href: `/wall${location.search}`, need: "optional" },
+	{ id: "announce", href: pageURL("announcements"), need: "optional" },
 	{ id: "help", href: pageURL("desk"), need: "optional" },
 	{ id: "leaders", href: pageURL("results"), need: "optional" },
 ];
@@ -63,11 +64,11 @@ function after(o, life, now) {
 	const section = (/** @type {string} */ name) => pageURL("results", { section: name }), closes = Number(life.closesMs);
 	const finished = life.stage === "STAGE_FINISHED", begun = Number(life.finishedMs) > 0, early = !begun && now < Number(life.finishAdvisedMs);
 	/** @type {Step[]} */
-	const winners = begun ? [] : [{
+	const announcements = begun ? [] : [{
 		id: "winners", href: pageURL("results"), need: "later", hint: life.stage === "STAGE_UPLOADING" ? words.mayChange({ time: formatTime(uploadsEnd(life), "long") }) : undefined,
-	}];
+	}, { id: "contacts", href: pageURL("announcements", { ready: "contacts" }), need: "later" }];
 	return [
-		...winners,
+		...announcements,
 		{ id: "report", href: section("report"), done: Number(life.reportMs) >= closes, ...begun && { need: "optional" } },
 		{ id: "audit", href: section("audit"), done: Number(o.auditMs) >= closes, ...begun && { need: "optional" } },
 		{ id: "finish", href: section("finish"), done: finished, ...early && { need: "later", hint: words.finishOn({ day: formatDay(life.finishAdvisedMs) }) } },

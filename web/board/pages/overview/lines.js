@@ -12,9 +12,6 @@ import { arrange, fill, make } from "../../../lib/dom.js";
  * @property {string} [stateLabel] the state for a screen reader
  */
 
-/** Marks the flags and commands in a request to the volunteer. @param {string} text */
-const withCode = text => text.split(/(--[a-z-]+|pinfold [a-z]+)/).map((part, i) => i % 2 ? make("code", {}, part) : part);
-
 function row() {
 	const text = make("div"), link = make("a"), element = make("li", {}, text, link);
 	return {
@@ -25,7 +22,7 @@ function row() {
 			[element.className, element.ariaCurrent] = [state ? `step-${state}` : "", state === "next" ? "step" : null];
 			fill(text, line, () => [
 				...state ? [make("i", { role: "img", ariaLabel: stateLabel })] : [],
-				make("p", {}, line.text, hint && make("small", {}, ...withCode(hint))),
+				make("p", {}, line.text, hint && make("small", {}, hint)),
 			]);
 			fill(link, label, () => [new Text(label)]);
 			Object.assign(link, { href, hidden: !label, className: state === "next" ? "button act" : "button", target: href.startsWith("/") ? "_blank" : "" });

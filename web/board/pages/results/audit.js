@@ -3,20 +3,18 @@
 import { button, fill, make } from "../../../lib/dom.js";
 import resultsWords from "../../../words/board/results.js";
 import { formatTime, zoneVersion } from "../../dates.js";
-import { actions, callout, card, count, progress } from "../../parts.js";
+import { actions, callout, card, count, more, progress, technical } from "../../parts.js";
 
 const words = resultsWords.audit;
 const source = "ResultService/GetAudit";
 
 /** @param {import("../../../lib/messages.js").AuditFinding} finding */
-const findingRow = ({ seq, kind, expected, found }) => make("li", {},
-	make("strong", {}, words.record({ n: Number(seq) }), " ", make("code", {}, kind)),
-	make("small", { lang: "en" }, `Expected ${expected}. Found ${found}.`));
+const describeFinding = ({ seq, kind, expected, found }) => `Record ${seq}, ${kind}: expected ${expected}. Found ${found}.`;
 
 /** @param {import("../../../lib/messages.js").Audit} audit @returns {Node[]} */
 function outcome({ state, result, failure, startedMs }) {
 	if (state === "AUDIT_STATE_INTERRUPTED") return [callout("warning", make("p", {}, words.interrupted))];
-	if (state === "AUDIT_STATE_FAILED") return [callout("error", make("p", {}, words.failed), make("p", { lang: "en" }, failure))];
+	if (state === "AUDIT_STATE_FAILED") return [callout("error", make("p", {}, words.failed), technical(failure))];
 	if (!result) return [];
 	const { facts, friendships, medals, rulesAdopted, findings, findingCount } = result;
 	const verdict = result.verdict === "clean" || result.verdict === "suspect" ? result.verdict : "broken", [title, meaning] = words.verdicts[verdict];
@@ -26,7 +24,7 @@ function outcome({ state, result, failure, startedMs }) {
 	box.classList.add(`verdict-${verdict}`);
 	const figures = [[words.records, count(facts)], [words.friendships, count(friendships)], [words.medals, count(medals)],
 		[words.ruleChanges, count(Math.max(0, Number(rulesAdopted) - 1))]];
-	const details = make("details", {}, make("summary", {}, words.findings({ shown: findings.length, all: Number(findingCount) })), make("ul", { className: "findings" }, ...findings.map(findingRow)));
+	const details = technical(words.findings({ shown: findings.length, all: Number(findingCount) }), ...findings.map(describeFinding));
 	return [box, make("dl", { className: "details" }, ...figures.flatMap(([label, value]) => [make("dt", {}, label), make("dd", {}, value)])), ...findings.length ? [details] : []];
 }
 
@@ -38,7 +36,7 @@ export function auditCard({ api, store }) {
 		await store.refresh([source]);
 	});
 	return {
-		element: Object.assign(card(words.title, make("p", {}, words.about), result, working.element, actions(start), make("small", {}, words.limits)), { id: "audit" }),
+		element: Object.assign(card(words.title, make("p", {}, words.about), result, working.element, actions(start), more(words.more, make("p", {}, words.limits))), { id: "audit" }),
 		render() {
 			const audit = store.get(source);
 			if (!audit) return;

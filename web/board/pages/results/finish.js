@@ -7,9 +7,9 @@ import consoleWords from "../../../words/board/console.js";
 import resultsWords from "../../../words/board/results.js";
 import { formatDay, formatTime } from "../../dates.js";
 import { field } from "../../field.js";
-import { actions, callout, card, progress, staffLabel } from "../../parts.js";
+import { actions, callout, card, more, progress, staffLabel } from "../../parts.js";
 import { focusCard } from "./focus.js";
-import { uploadsEnd } from "./stage.js";
+import { isJoinable, uploadsEnd } from "./stage.js";
 
 /** @typedef {import("../../../lib/messages.js").Lifecycle} Lifecycle */
 
@@ -41,18 +41,18 @@ async function confirm({ finishAdvisedMs, reportMs, closesMs, stage }, now, wait
 	return await answer === "yes";
 }
 
-/** @param {Lifecycle} life @returns {["" | "info" | "error", string[]]} the tone of a callout, if any, and the paragraphs */
-function describe(life) {
-	const { stage, closesMs, finishAdvisedMs, finishedMs, finishedBy, mayFinish } = life;
+/** @param {Lifecycle} life @param {number} now @returns {["" | "info" | "error", string[]]} the tone of a callout, if any, and the paragraphs */
+function describe(life, now) {
+	const { stage, finishAdvisedMs, finishedMs, finishedBy, mayFinish } = life;
 	if (stage === "STAGE_FINISHED") {
 		const finished = words.finished({ time: formatTime(finishedMs, "long"), by: finishedBy });
 		return life.keyCopySurvives ? ["error", [words.keyCopy, finished, words.copies]] : ["info", [finished, words.copies]];
 	}
 	if (stage === "STAGE_FINISH_INTERRUPTED") return ["error", [words.interrupted]];
 	if (stage === "STAGE_FINISHING") return ["", []];
-	if (!Number(closesMs)) return ["", [words.adviceUndated, words.first]];
+	if (isJoinable(life)) return ["", [words.about, words.adviceUndated]];
 	const when = mayFinish ? [] : [stage === "STAGE_CLOSED" ? words.soon : words.possible({ time: formatTime(uploadsEnd(life), "long") })];
-	return ["", [words.advice({ day: formatDay(finishAdvisedMs) }), words.first, ...when]];
+	return ["", [words.about, ...now < Number(finishAdvisedMs) ? [words.advice({ day: formatDay(finishAdvisedMs) })] : [], words.first, ...when]];
 }
 
 /** @param {import("../../router.js").Board} board */
@@ -78,7 +78,7 @@ export function finishCard({ api, store }) {
 	function render() {
 		const life = store.get(source);
 		if (!life) return;
-		const [tone, lines] = describe({ ...life, finishedBy: staffLabel(store, life.finishedBy) }), finished = life.stage === "STAGE_FINISHED", running = !finished && (calling || life.stage === "STAGE_FINISHING");
+		const [tone, lines] = describe({ ...life, finishedBy: staffLabel(store, life.finishedBy) }, store.now()), finished = life.stage === "STAGE_FINISHED", running = !finished && (calling || life.stage === "STAGE_FINISHING");
 		const paragraphs = () => lines.map(line => make("p", {}, line));
 		fill(text, lines, () => tone ? [callout(tone, ...paragraphs())] : paragraphs());
 		fill(effects, finished, () => [list(finished ? words.destroyed : words.destroys, words.destroyedItems), list(finished ? words.kept : words.keeps, words.keptItems)]);
@@ -87,6 +87,6 @@ export function finishCard({ api, store }) {
 	}
 
 	const controls = Object.assign(actions(button(words.action, finish, { className: "danger" })), { hidden: true });
-	const element = Object.assign(card(words.title, text, working.element, effects, controls), { id: "finish" });
+	const element = Object.assign(card(words.title, text, working.element, controls, more(words.more, effects)), { id: "finish" });
 	return { element, render };
 }
