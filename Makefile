@@ -254,7 +254,7 @@ bench-board: ## Measure opening and scrolling a board of 1,000 pins
 	$(RUN) TestPinBoardSpeed -tags browser,long ./cmd/test/browser
 
 bench-guests: ## Measure opening and filtering the Guests page with 20,000 guests
-	$(RUN) TestGuestsPageSpeed -tags browser,long ./cmd/test/browser
+	$(RUN) 'TestGuestsPageSpeed|TestPosterGuestsSpeed' -timeout 30m -tags browser,long ./cmd/test/browser
 
 capacity: ## Measure the throughput and resources of each service (PEOPLE, WATCHES)
 	$(RUN) TestCapacity -tags long -timeout 60m ./cmd/test/perf -people $(PEOPLE) -watches $(WATCHES)

@@ -109,7 +109,7 @@ export function desk(call, may) {
 	}
 
 	async function inviteWalkIn() {
-		const id = await walkIn(call);
+		const id = await walkIn(call, byName);
 		if (id && byName) await openOther(id);
 	}
 

@@ -40,7 +40,7 @@ func (o officer) printsBadge(format string, widthMM, inkedMM float64) string {
 	return links[0]
 }
 
-// TestBoardBadges prints, finds, replaces and disables a walk-in's badge.
+// TestBoardBadges prints, finds, corrects, replaces and disables a walk-in's badge.
 func TestBoardBadges(t *testing.T) {
 	t.Parallel()
 	e := startInvitedEvent(t)
@@ -57,16 +57,29 @@ func TestBoardBadges(t *testing.T) {
 	desk.checkView("badge dialog")
 	first := desk.printsBadge("small", 104, 101)
 
+	t.Log("A second walk-in with her name is offered her invitation")
+	desk.clicks("Walk-in")
+	desk.write("Name", "zoe <martin>")
+	desk.clicks("Show the invitation")
+	desk.reads("Already invited?")
+	desk.picture("desk-already-invited")
+	desk.click(usable(".same-person button", `e.innerText.includes("Acme & Sons")`))
+
 	t.Log("After joining, the badge's link finds its owner, and a button has the same link")
 	wearer := phoneWearer(t, e.Fixture, invitation)
 	desk.fills("#who", first)
 	desk.reads("Zoë <Martin>", "Friends: 0", "Badge …"+first[len(first)-6:])
 	desk.picture("desk-badges")
+	desk.clicks("Correct the name")
+	desk.fills("dialog input", "Zoë Marten")
+	desk.picture("desk-correct-name")
+	desk.clicks("Save the name")
+	desk.reads("Zoë Marten")
 	choice := gatewayv1.SetDesignRequest_builder{PrintOnBadge: new(true)}.Build()
 	if _, err := gatewayv1.NewCollectionServiceClient(wearer.Session).SetDesign(t.Context(), choice); err != nil {
 		t.Fatal(err)
 	}
-	showsPin := usable(".badge-preview", `decodeURIComponent(e.src).includes('href="#with-pin"')`)
+	showsPin := usable(".badge-preview", `['href="#with-pin"', "Marten"].every(part => decodeURIComponent(e.src).includes(part))`)
 	desk.clicks("Print a badge")
 	desk.until(showsPin)
 	if link := desk.printsBadge("button", 94, 72); link != first {

@@ -5,6 +5,7 @@ package browser
 import (
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -102,6 +103,14 @@ func TestBoardGuests(t *testing.T) {
 
 	t.Log("One person is added, and another is edited by two organisers")
 	o.clicks("Add a person")
+	o.enters("Name", "silva, ana")
+	o.clicks("Add")
+	o.sees("An invitation has the same name or address")
+	o.checkPage("guests-existing")
+	o.click(usable(".same-person button", `e.innerText.includes("ana@example.org")`))
+	o.sees("Copy link")
+	o.clicks("Close")
+	o.clicks("Add a person")
 	o.enters("Name", "Gus Late")
 	o.enters("Email", "gus at example.org")
 	o.clicks("Add")
@@ -191,9 +200,10 @@ func TestBoardGuests(t *testing.T) {
 	o.click(labelled("Name badges"))
 	o.enters("Paper", "a4")
 	o.sees("Guests included: 57")
+	o.sees("van der Berg is under B")
 	o.until(usable("#print .act:enabled", "true"))
-	if badges := o.downloads(t, "Download badges", "badges-a4.html"); !strings.Contains(badges, "Okafor") {
-		t.Error("the badges lack Ben")
+	if badges := o.downloads(t, "Download badges", "badges-a4.html"); !regexp.MustCompile(`(?s)Martin.*Okafor.*Silva`).MatchString(badges) {
+		t.Error("the badges are not ordered by surname")
 	}
 	o.savePage("print-badges")
 
@@ -215,8 +225,12 @@ func TestBoardGuests(t *testing.T) {
 	o.clicks("Delete the list")
 	o.filtersGuests("Joined 1")
 	o.clicks("Ana Silva")
+	o.enters("Name", "Ana da Silva")
+	o.checkPage("guests-joined")
+	o.clicks("Save")
+	o.clicks("Ana da Silva")
 	o.clicks("Open at the help desk")
-	o.until(usable("#desk", `e.innerText.includes("ana@example.org")`))
+	o.until(usable("#desk", `e.innerText.includes("Ana da Silva") && e.innerText.includes("ana@example.org")`))
 
 	t.Log("A closed event can still be read")
 	harness.MustRun(t, "admin", "wind-down", "--yes", "--gateway", e.At.Gateway, "--token", harness.WriteFile(t, filepath.Join(t.TempDir(), "token"), e.OperatorToken(t, "direct", "support", "audit")))

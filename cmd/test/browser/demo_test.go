@@ -61,8 +61,8 @@ func TestCompanionDemo(t *testing.T) {
 	o.enrols()
 	o.opens("Guests")
 	o.reads("Joined 67", "No address 1", "Cancelled 1", "Not mailed 7")
-	o.filtersGuests("Problems 6")
-	for _, status := range []string{"Mail failed", "Address refused", "Ticket withdrawn", "Check the address", "Address changed", "No link to send"} {
+	o.filtersGuests("Problems 5")
+	for _, status := range []string{"Mail failed", "Address refused", "Ticket withdrawn", "Check the address", "Address changed"} {
 		o.until(usable(".guest-sheet .chip", `e.textContent === "`+status+`"`))
 	}
 	if strings.Contains(output.String(), "unavailable") {

@@ -1,17 +1,31 @@
 package roster
 
 import (
+	"iter"
+
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/kv"
 )
 
-// CountWearers returns the number of wearers who ever had a pin, including erased ones. It reads every pairing.
-func CountWearers(r kv.Reader) (n int) {
-	var last fact.WearerID
-	for key := range r.Scan(worn, nil, nil) {
-		if w := fact.WearerID(key); n == 0 || w != last {
-			n, last = n+1, w
+// Wearers yields the wearers who ever had a pin, including erased ones, in the order of their ids. It reads every pairing.
+func Wearers(r kv.Reader) iter.Seq[fact.WearerID] {
+	return func(yield func(fact.WearerID) bool) {
+		var last fact.WearerID
+		first := true
+		for key := range r.Scan(worn, nil, nil) {
+			w := fact.WearerID(key)
+			if (first || w != last) && !yield(w) {
+				return
+			}
+			first, last = false, w
 		}
+	}
+}
+
+// CountWearers returns the number of [Wearers].
+func CountWearers(r kv.Reader) (n int) {
+	for range Wearers(r) {
+		n++
 	}
 	return n
 }

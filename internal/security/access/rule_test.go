@@ -159,6 +159,7 @@ var callable = map[string]string{
 	"gateway.v1.BrandingService/GetBranding":  "ORGANISER",
 	"gateway.v1.BrandingService/SaveBranding": "ORGANISER",
 	"gateway.v1.TeamService/PreviewTeams":     "ORGANISER",
+	"gateway.v1.GuestService/CorrectName":     "SUPPORT",
 	"gateway.v1.GuestService/ListGuests":      "ORGANISER",
 	"gateway.v1.GuestService/ListGuestLists":  "ORGANISER",
 	"gateway.v1.GuestService/DeleteGuestList": "ORGANISER",

@@ -222,6 +222,7 @@ var methods = map[string]cost{
 	guests + "DeleteGuestList": act,
 	guests + "AddGuest":        act,
 	guests + "EditGuest":       act,
+	guests + "CorrectName":     act,
 	guests + "ChangeGuests":    act,
 	guests + "ImportGuests":    export,
 	guests + "PrintGuests":     export,

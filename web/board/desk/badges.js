@@ -6,6 +6,7 @@ import { lang } from "../../lib/words.js";
 import words from "../../words/board/main.js";
 import { formatTime } from "../dates.js";
 import { describeError } from "./action.js";
+import { correctNameButton } from "./correctname.js";
 import { isLocal } from "../parts.js";
 
 /**
@@ -86,5 +87,6 @@ export function drawBadges({ call, act }, { invitation, found, badges: { badges 
 
 	const none = make("li", {}, make("span", {}, words.badges.none), !invitation?.cancelled && make("menu", {}, button(words.badges.print, () => issue().then(reload))));
 	return [make("h3", {}, words.badges.title),
-		error ? make("p", { className: "error" }, error) : make("ul", { className: "rows" }, ...badges.length ? badges.map(drawBadge) : [none])];
+		error ? make("p", { className: "error" }, error) : make("ul", { className: "rows" }, ...badges.length ? badges.map(drawBadge) : [none]),
+		...invitation ? [make("menu", {}, correctNameButton(call, invitation, reload))] : []];
 }

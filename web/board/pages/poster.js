@@ -7,7 +7,7 @@ import common from "../../words/board/console.js";
 import words from "../../words/board/poster.js";
 import { editor } from "../editor.js";
 import { field, FieldErrors, parseCount, select } from "../field.js";
-import { actions, announce, callout, card, chip, isLocal, pageHeader, pageURL } from "../parts.js";
+import { actions, announce, callout, card, chip, isLocal, more, pageHeader, pageURL, technical } from "../parts.js";
 import { sheet } from "./poster/sheet.js";
 
 /**
@@ -34,16 +34,16 @@ function stateOf({ state, closed, joined, cap, room }) {
 	return joined >= cap || !room ? "full" : "on";
 }
 
-/** @param {Poster} poster */
+/** @param {Poster} poster @returns {string[][]} each warning, followed by any details for the volunteer */
 function warningsOf(poster) {
 	const { state, closed, code, joined, cap, guestPins, room } = poster;
 	if (closed) return [];
 	return [
-		state === "POSTER_STATE_RESTORED" && words.restored,
-		!guestPins && words.noGuestPins,
-		guestPins && code && room < cap - joined && words.littleRoom({ room, needed: String(guestPins + cap - joined - room) }),
-		code && isLocal(linkOf(poster)) && words.localLink,
-	].filter(text => typeof text === "string" && text).map(String);
+		state === "POSTER_STATE_RESTORED" ? [words.restored] : [],
+		guestPins ? [] : [words.noGuestPins, "Raise --guest-pins above 0."],
+		guestPins && code && room < cap - joined ? [words.littleRoom({ room }), `Raise --guest-pins to at least ${guestPins + cap - joined - room}.`] : [],
+		code && isLocal(linkOf(poster)) ? [words.localLink, "Set --public-url."] : [],
+	].filter(warning => warning.length);
 }
 
 /** @param {import("../router.js").Board} board @returns {import("../router.js").Page} */
@@ -88,8 +88,8 @@ export function page(board) {
 	const preview = sheet(), printed = sheet(), printout = make("div", { className: "printout poster-printout" }, printed.element);
 	const warnings = make("div", { className: "stack", role: "status" }), status = make("div", { className: "poster-status" }), controls = actions(pause, revoke);
 	const content = make("div", { className: "split", hidden: true },
-		make("div", { className: "stack" }, warnings, card(words.title, status, controls, form.element),
-			card(words.limitsTitle, make("ul", { className: "bullets" }, ...words.limits.map(text => make("li", {}, text))))),
+		make("div", { className: "stack" }, warnings, card(words.title, status, controls, form.element,
+			more(words.limitsTitle, make("ul", { className: "bullets" }, ...words.limits.map(text => make("li", {}, text)))))),
 		card(words.preview, preview.element, field(words.language, choice).element));
 
 	/** @param {Poster} poster */
@@ -107,7 +107,7 @@ export function page(board) {
 		if (!poster) return;
 		const link = poster.closed ? "" : linkOf(poster), texts = warningsOf(poster);
 		[content.hidden, warnings.hidden] = [false, !texts.length];
-		fill(warnings, texts, () => texts.map(text => callout("warning", make("p", {}, text))));
+		fill(warnings, texts, () => texts.map(([text, details]) => callout("warning", make("p", {}, text), details && technical(details))));
 		fill(status, poster, () => drawStatus(poster));
 		form.render();
 		form.element.hidden = poster.closed;

@@ -2,12 +2,12 @@
 
 import { button, confirmDanger, fill, make } from "../../../lib/dom.js";
 import words from "../../../words/board/guests.js";
-import { actions, announce, callout, count, linkButton, pageHeader, pageURL, progress } from "../../parts.js";
+import { actions, announce, callout, count, linkButton, openPerson, pageHeader, pageURL, progress } from "../../parts.js";
 import { bulkBar } from "./bulk.js";
 import { guestDialog } from "./dialog.js";
 import { fetchFiles, saveFile } from "./files.js";
 import { leftoverImport } from "./leftover.js";
-import { explain, filters, isClosed, statusChip, total } from "./status.js";
+import { explain, filters, isClosed, isMailing, originOf, statusChip, total } from "./status.js";
 import { guestTable } from "./table.js";
 
 /**
@@ -41,7 +41,7 @@ export function listView(board) {
 	const lists = make("select", { ariaLabel: words.list, onchange: () => go({ list: lists.value }) });
 	const chips = filterNames.map(name => button("", () => go({ filter: name === "all" ? "" : name })));
 	const bulk = bulkBar(api, { changed: render, work });
-	const table = guestTable({ open: edit, pick: (guests, checked) => bulk.pick(guests, checked, loaded?.page.guests ?? []) });
+	const table = guestTable({ open: guest => originOf(guest) ? openPerson(guest.wearer) : edit(guest), pick: (guests, checked) => bulk.pick(guests, checked, loaded?.page.guests ?? []) });
 
 	/** @param {string} page */
 	function turnTo(page) {
@@ -58,8 +58,9 @@ export function listView(board) {
 		make("div", { className: "guest-filters" }, search, lists, make("div", { className: "filter-chips", role: "group", ariaLabel: words.show }, ...chips)), sheet, legend());
 
 	const exportList = button(words.export, () => work(words.exporting, async () =>
-		(await fetchFiles(api, { selection: bulk.selection() ?? loaded?.selection, kind: "PRINT_KIND_LIST" })).files.forEach(saveFile)));
-	const add = button(words.add, () => edit()), importList = linkButton(words.import, "#", true), closed = callout("info", make("p", {}, words.closed));
+		(await fetchFiles(api, { selection: bulk.selection() ?? loaded?.selection, kind: "PRINT_KIND_LIST", everyone: true })).files.forEach(saveFile)));
+	const add = button(words.add, () => edit()), importList = linkButton(words.import, "#"), closed = callout("info", make("p", {}, words.closed));
+	const mail = linkButton(words.nextMail, pageURL("mail"), true);
 	const advice = make("div", { className: "stack" }, make("p", {}, words.emptyAdvice),
 		actions(linkButton(words.emptyImport, pageURL("guests", { import: "1" }), true), linkButton(words.emptyPoster, pageURL("poster"))));
 	const emptyTitle = make("h2"), empty = make("section", { className: "card guest-empty", hidden: true }, emptyTitle, advice);
@@ -79,8 +80,8 @@ export function listView(board) {
 
 	/** @param {Guest} [guest] */
 	async function edit(guest) {
-		await guestDialog(board, guest);
-		await load();
+		const other = await guestDialog(board, guest);
+		await (other ? edit(other) : load());
 	}
 
 	async function deleteList() {
@@ -96,7 +97,7 @@ export function listView(board) {
 		const { signal } = loading = new AbortController(), selection = { ...filters[filter()], ...query.list && { list: query.list }, ...query.q && { query: query.q } };
 		pending = true;
 		try {
-			const page = await api.call("GuestService/ListGuests", { selection, pageToken: query.page }, signal);
+			const page = await api.call("GuestService/ListGuests", { selection, pageToken: query.page, everyone: true }, signal);
 			if (signal.aborted) return;
 			if (!page.guests.length && query.page) return location.replace(url({ page: page.previousPageToken })); // the last page has emptied
 			[loaded, failure.textContent] = [{ page, selection }, ""];
@@ -122,7 +123,7 @@ export function listView(board) {
 	function render() {
 		const over = isClosed(store), { lists: all = [], importing: running = false } = store.get("GuestService/ListGuestLists") ?? {};
 		[closed.hidden, add.hidden, importList.hidden, advice.hidden] = [!over, over, over, over];
-		[importList.href, emptyTitle.textContent] = [pageURL("guests", { import: "1", list: query.list }), over ? words.noneLeft : words.empty];
+		[importList.href, emptyTitle.textContent] = [pageURL("guests", { import: "1", list: query.list }), store.get("GetGames")?.finished ? words.finished : over ? words.noneLeft : words.empty];
 		importing.show(running ? words.importRunning : !loaded && !failure.textContent ? words.loading : "");
 		if (wasImporting && !running && !result.firstChild) announce(words.importEnded);
 		wasImporting = running;
@@ -135,6 +136,7 @@ export function listView(board) {
 		if (!loaded) return;
 		const { page, selection } = loaded, nobody = !page.counts.length && !selection.list && !selection.query;
 		[empty.hidden, full.hidden, exportList.hidden] = [!nobody || running, nobody, !page.total];
+		mail.hidden = over || isMailing(store) || !!result.firstChild || !total(page.counts, filters["not-mailed"]);
 		filterNames.forEach((name, i) => {
 			const n = total(page.counts, filters[name]), chosen = name === filter();
 			[chips[i].textContent, chips[i].ariaPressed] = [`${words.filters[name]} ${count(n)}`, String(chosen)];
@@ -147,9 +149,9 @@ export function listView(board) {
 		[table.element.hidden, showAll.hidden, previous.hidden, next.hidden] = [!page.total, page.total > 0, !page.offset, !page.nextPageToken];
 	}
 
-	closed.hidden = exportList.hidden = true;
+	closed.hidden = exportList.hidden = mail.hidden = true;
 	return {
-		element: make("div", {}, pageHeader(words.title, exportList, add, importList),
+		element: make("div", {}, pageHeader(words.title, exportList, add, importList, mail),
 			make("div", { className: "stack" }, failure, closed, leftoverImport(board), result, importing.element, working.element, empty, full)),
 		render, open,
 		reload: () => pending || load(),
@@ -157,7 +159,7 @@ export function listView(board) {
 		/** @param {string} list @param {ImportGuestsResponse} response */
 		showImported(list, { created }) {
 			result.replaceChildren(callout("info", make("p", {}, words.imported({ list, n: created })), actions(
-				linkButton(words.nextMail, pageURL("mail")), linkButton(words.nextPrint, pageURL("print", { selection: JSON.stringify({ list }) })),
+				linkButton(words.nextMail, pageURL("mail"), true), linkButton(words.nextPrint, pageURL("print", { selection: JSON.stringify({ list }) })),
 				button(words.dismiss, () => result.replaceChildren(), { className: "plain" }))));
 		},
 	};

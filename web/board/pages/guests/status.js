@@ -32,19 +32,25 @@ export const matching = (counts, { states = [], mail = [], problems }) => counts
 /** @param {GuestCount[]} counts @param {Selection} [selection] */
 export const total = (counts, selection = {}) => matching(counts, selection).reduce((sum, { guests }) => sum + guests, 0);
 
-/** The mail state of a guest who is ready, and otherwise the state. @param {Pick<Guest, "state" | "mail">} guest */
-export const statusOf = ({ state, mail }) => /** @type {Status} */ ((state === "GUEST_STATE_READY" ? mail : state).replace(/^.+_STATE_/, ""));
+/** The mail state of a guest who is ready, and otherwise the state. @param {Pick<Guest, "state" | "mail"> & { handedOut?: boolean }} guest */
+export const statusOf = ({ state, mail, handedOut }) => /** @type {Status} */ (handedOut ? "HANDED_OUT" : (state === "GUEST_STATE_READY" ? mail : state).replace(/^.+_STATE_/, ""));
 
 /** @param {Status} status @param {string} [text] */
 export const statusChip = (status, text = words.statuses[status][0]) =>
-	chip(text, status === "JOINED" ? "good" : ["SENT", "NOT_SENT", "NO_ADDRESS", "CANCELLED"].includes(status) ? "" : "bad");
+	chip(text, status === "JOINED" ? "good" : ["SENT", "NOT_SENT", "NO_ADDRESS", "HANDED_OUT", "CANCELLED"].includes(status) ? "" : "bad");
 
 /** @param {Guest} guest @param {number} now */
 export const statusText = (guest, now) => statusOf(guest) !== "SENT" ? words.statuses[statusOf(guest)][0]
 	: (guest.reminded ? words.reminded : words.mailed)({ when: fromNow(Math.min(Number(guest.mailedMs), now), now) });
 
+/** How someone without an invitation joined, or "" if they have one. @param {Guest} guest @returns {string} */
+export const originOf = ({ origin }) => /** @type {Record<string, string>} */ (words.origins)[origin.replace("GUEST_ORIGIN_", "")] ?? "";
+
+/** The name or address that staff may know, or "". @param {Guest} guest */
+export const knownName = ({ attendee, publicName }) => attendee?.name || publicName || attendee?.email || "";
+
 /** @param {Guest} guest */
-export const nameOf = ({ id, attendee }) => attendee?.name || attendee?.email || words.anonymous({ id: id.slice(-6) });
+export const nameOf = guest => knownName(guest) || originOf(guest) || words.anonymous;
 
 /** Whether nobody can join any more. @param {import("../../store.js").Store} store */
 export function isClosed(store) {

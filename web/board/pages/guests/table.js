@@ -2,7 +2,7 @@
 
 import { arrange, button, make } from "../../../lib/dom.js";
 import words from "../../../words/board/guests.js";
-import { nameOf, statusChip, statusOf, statusText } from "./status.js";
+import { knownName, nameOf, originOf, statusChip, statusOf, statusText } from "./status.js";
 
 /** @import { Guest } from "../../../lib/messages.js" */
 
@@ -24,8 +24,9 @@ export function guestTable({ open, pick }) {
 		const { email = "", organisation = "" } = guest.attendee ?? {};
 		const cell = (/** @type {string} */ text, className = "") => make("td", {}, text && make("bdi", { className }, text));
 		return make("tr", {}, make("td", {}, checkbox(words.select({ name: label }), checked => pick([guest], checked), "unseen").element),
-			make("th", { scope: "row" }, button(nameOf(guest), () => open(guest), { ariaLabel: label, dir: "auto" })),
-			cell(email, "breakable"), cell(guest.team || organisation, guest.team ? "" : "quiet"), cell(guest.lists.join(", ")),
+			make("th", { scope: "row" }, button(nameOf(guest), () => open(guest), { ariaLabel: label, dir: "auto", className: knownName(guest) ? "" : "nameless" })),
+			cell(email, "breakable"), cell(guest.team || organisation, guest.team ? "" : "quiet"),
+			originOf(guest) ? cell(knownName(guest) && originOf(guest), "quiet") : cell(guest.lists.join(", ")),
 			make("td", {}, statusChip(statusOf(guest), status)));
 	}
 
@@ -39,7 +40,7 @@ export function guestTable({ open, pick }) {
 			shown = guests;
 			arrange(body, guests.map((guest, i) => {
 				const namesake = names.indexOf(names[i]) !== names.lastIndexOf(names[i]), status = statusText(guest, now);
-				const label = namesake ? `${names[i]} (${guest.attendee?.email ?? ""} ${guest.id.slice(-4)})` : names[i];
+				const label = namesake ? `${names[i]} (${guest.attendee?.email ?? ""} ${i + 1})` : names[i];
 				return [JSON.stringify([guest, label, status]), () => row(guest, label, status)];
 			}));
 			if (document.activeElement === body) { // the focused row was replaced or has gone

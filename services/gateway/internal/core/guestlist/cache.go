@@ -3,6 +3,7 @@ package guestlist
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"errors"
 	"reflect"
 	"slices"
@@ -29,6 +30,7 @@ type cache struct {
 	revision uint64       // of the vault, at the last refresh
 	denials  access.Denials
 	used     time.Time
+	people   *people // nil unless an organiser lists everyone
 }
 
 type cachedRow struct {
@@ -53,12 +55,15 @@ func (l *List) rows() ([]*cachedRow, error) {
 }
 
 // maintainCache removes erased details from the cache. It drops the cache if that is idle, or if the vault may have dropped its keys.
-func (l *List) maintainCache() {
+func (l *List) maintainCache(ctx context.Context) {
 	c := &l.cache
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.rows != nil && (time.Since(c.used) > cacheLife || l.Vault.ReadyNow() != nil || l.refresh() != nil) {
 		c.rows, c.revision = nil, 0
+	}
+	if c.people != nil && (time.Since(c.people.used) > cacheLife || l.Vault.ReadyNow() != nil || l.refresh() != nil || l.refreshPeople(ctx) != nil) {
+		c.people = nil
 	}
 }
 
@@ -66,7 +71,7 @@ func (l *List) maintainCache() {
 func (l *List) refresh() error {
 	c, v := &l.cache, l.Vault
 	if denials := codestore.Denials(v); !reflect.DeepEqual(denials, c.denials) { // a denial can void codes without a write
-		c.rows, c.revision, c.denials = nil, 0, denials
+		c.rows, c.revision, c.people, c.denials = nil, 0, nil, denials
 	}
 	var revision uint64
 	var invitations []string // that were written, and so may be new or renamed
@@ -123,7 +128,7 @@ func (l *List) appendRow(rows *[]*cachedRow, key string) error {
 	if errors.Is(err, vault.ErrRetry) {
 		return err
 	} else if err == nil {
-		r := &cachedRow{Row: rowOf(g, l.URL), keys: [3]string{key, gueststore.Key(g.ID), g.CodeKey}}
+		r := &cachedRow{Row: rowOf(l.Vault, g, l.URL), keys: [3]string{key, gueststore.Key(g.ID), g.CodeKey}}
 		r.sortName, r.searched = invitation.SortName(cmp.Or(r.Name, r.Email)), invitation.SearchText(r.Details.Proto())
 		*rows = append(*rows, r)
 	}

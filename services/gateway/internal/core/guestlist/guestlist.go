@@ -1,5 +1,5 @@
 // Package guestlist reads the guest list for the organiser's services. It decides which links may be mailed and printed, selects guests,
-// and deletes the codes that have been used.
+// adds the wearers who have no invitation, and deletes the codes that have been used.
 package guestlist
 
 import (
@@ -50,7 +50,7 @@ const cleanUpInterval = 5 * time.Second
 func (l *List) Run(ctx context.Context) error {
 	var done uint64
 	for failing := false; retry.Sleep(ctx, cleanUpInterval); {
-		l.maintainCache()
+		l.maintainCache(ctx)
 		err := l.Vault.ReadyNow()
 		if err == nil {
 			done, err = gueststore.DeleteDeadLinks(ctx, l.Vault, done)

@@ -11,6 +11,7 @@ import (
 	"pinfold/internal/organiser/mailing"
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/badgestore"
+	"pinfold/internal/vault/codestore"
 	"pinfold/internal/vault/gueststore"
 	"pinfold/internal/vault/invitationstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
@@ -44,10 +45,19 @@ type Row struct {
 	// Stored and Epoch say when the link was stored.
 	Stored fact.UnixMilli
 	Epoch  uint32
+	// HandedOut is true if the state is [NoLink] only because the help desk gave the guest their link.
+	HandedOut bool
+	// Origin is set for a wearer without an invitation. PublicName can be set if there is no Name. Only [List.SelectEveryone] and
+	// [List.SelectPage] set them.
+	Origin     gatewayv1.GuestOrigin
+	PublicName string
 
 	newAddress bool
 	wearer     fact.WearerID
 }
+
+// IsInvited reports whether the row has an invitation.
+func (r *Row) IsInvited() bool { return r.Origin == gatewayv1.GuestOrigin_GUEST_ORIGIN_UNSPECIFIED }
 
 // DetailsOf returns a guest's details.
 func DetailsOf(g gueststore.Guest) attendees.Details {
@@ -59,7 +69,7 @@ func ListedDetails(g gueststore.Guest) attendees.Details {
 	return DetailsOf(g).Replace(attendees.DetailsOf(g.Record.GetEdited()), attendees.DetailsOf(g.Record.GetListed()))
 }
 
-func rowOf(g gueststore.Guest, url string) Row {
+func rowOf(v *vault.Vault, g gueststore.Guest, url string) Row {
 	link := g.Link()
 	r := Row{
 		ID: g.ID, Details: DetailsOf(g), Lists: g.Lists(), Stored: fact.UnixMilli(link.GetStored()), Epoch: link.GetEpoch(),
@@ -73,7 +83,8 @@ func rowOf(g gueststore.Guest, url string) Row {
 	case g.IsWithheld():
 		r.State = Withheld
 	case g.Code() == "":
-		r.State = NoLink
+		code, _, _ := codestore.Decode(v.Get(g.CodeKey).Value) // an unreadable code is void
+		r.State, r.HandedOut = NoLink, code.Single && !g.Void
 	case link.GetDoubtful():
 		r.State = Doubtful
 	case !g.IsConfirmed(r.Email):
@@ -108,7 +119,7 @@ func (l *List) Get(id vault.InvitationID) (Row, attendees.Invitation, error) {
 	} else if err != nil {
 		return Row{}, attendees.Invitation{}, nil //nolint:nilerr // the zero row says so
 	}
-	r := rowOf(g, l.URL)
+	r := rowOf(l.Vault, g, l.URL)
 	i := attendees.Invitation{Details: r.Details, ID: id.String(), Movable: g.Movable}
 	if r.State == Ready && l.URL != "" {
 		i.Code, i.Link = g.Code(), mailing.Link(l.URL, g.Code())
@@ -121,6 +132,7 @@ func (r *Row) Proto(v *vault.Vault) *gatewayv1.Guest {
 	b := gatewayv1.Guest_builder{
 		Id: r.ID.String(), Attendee: r.Details.Proto(), Lists: r.Lists, State: r.State, NewAddress: r.newAddress,
 		Mail: r.MailState, Reminded: cmp.Or(r.Mail.GetNextRound(), 1) - 1, MailedMs: int64(r.Mailed), MailFailure: r.Mail.GetFailure(),
+		HandedOut: r.HandedOut, Origin: r.Origin, PublicName: r.PublicName,
 	}
 	if badges, _ := badgestore.OfInvitation(v, r.ID); len(badges) > 0 {
 		b.Badge = badges[0].ID.String()
@@ -144,7 +156,7 @@ func Own(v *vault.Vault, w fact.WearerID) (*gatewayv1.Guest, error) {
 	case err != nil:
 		return &gatewayv1.Guest{}, nil //nolint:nilerr // the wearer has no invitation
 	}
-	r := rowOf(g, "")
+	r := rowOf(v, g, "")
 	return r.Proto(v), nil
 }
 

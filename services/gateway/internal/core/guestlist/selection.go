@@ -1,6 +1,7 @@
 package guestlist
 
 import (
+	"context"
 	"encoding/base64"
 	"errors"
 	"fmt"
@@ -47,20 +48,22 @@ func ParseIDs(field string, texts []string) ([]vault.InvitationID, error) {
 type Status struct {
 	State gatewayv1.GuestState
 	Mail  gatewayv1.MailState
+	// Problem is true if an organiser must act before the guest can get their link.
+	Problem bool
 }
 
-// IsProblem reports whether an organiser must act before the guest can get their link.
-func (s Status) IsProblem() bool {
+func (r *Row) status() Status {
+	s := Status{State: r.State, Mail: r.MailState, Problem: r.State != Joined && r.State != Cancelled && !r.HandedOut}
 	if s.State == Ready {
-		return s.Mail == gatewayv1.MailState_MAIL_STATE_FAILED || s.Mail == gatewayv1.MailState_MAIL_STATE_REJECTED
+		s.Problem = s.Mail == gatewayv1.MailState_MAIL_STATE_FAILED || s.Mail == gatewayv1.MailState_MAIL_STATE_REJECTED
 	}
-	return s.State != Joined && s.State != Cancelled
+	return s
 }
 
 func (s Status) isIn(selection *gatewayv1.GuestSelection) bool {
 	states, mail := selection.GetStates(), selection.GetMail()
 	return (len(states) == 0 || slices.Contains(states, s.State)) && (len(mail) == 0 || slices.Contains(mail, s.Mail)) &&
-		(!selection.GetProblems() || s.IsProblem())
+		(!selection.GetProblems() || s.Problem)
 }
 
 // matcher returns a function that reports whether a row matches a selection's ids, list and query.
@@ -89,18 +92,18 @@ func matcher(s *gatewayv1.GuestSelection) (func(*cachedRow) bool, error) {
 	}, nil
 }
 
-func (l *List) selectRows(s *gatewayv1.GuestSelection) (selected []*cachedRow, counts map[Status]int, err error) {
+func selectRows(from func() ([]*cachedRow, error), s *gatewayv1.GuestSelection) (selected []*cachedRow, counts map[Status]int, err error) {
 	matches, err := matcher(s)
 	if err != nil {
 		return nil, nil, err
 	}
-	rows, err := l.rows()
+	rows, err := from()
 	selected, counts = make([]*cachedRow, 0, len(rows)), map[Status]int{}
 	for _, r := range rows {
 		if !matches(r) {
 			continue
 		}
-		status := Status{r.State, r.MailState}
+		status := r.status()
 		if counts[status]++; status.isIn(s) {
 			selected = append(selected, r)
 		}
@@ -110,8 +113,21 @@ func (l *List) selectRows(s *gatewayv1.GuestSelection) (selected []*cachedRow, c
 
 // Select returns the selected guests, ordered by name. The caller must not modify them. Call [List.CatchUp] first.
 func (l *List) Select(s *gatewayv1.GuestSelection) ([]*Row, error) {
-	selected, _, err := l.selectRows(s)
+	selected, _, err := selectRows(l.rows, s)
 	return exported(selected), err
+}
+
+// SelectEveryone is like Select, but also selects the wearers who have no invitation.
+func (l *List) SelectEveryone(ctx context.Context, s *gatewayv1.GuestSelection) ([]*Row, error) {
+	selected, _, err := selectRows(l.source(ctx, true), s)
+	return exported(selected), err
+}
+
+func (l *List) source(ctx context.Context, everyone bool) func() ([]*cachedRow, error) {
+	if !everyone {
+		return l.rows
+	}
+	return func() ([]*cachedRow, error) { return l.everyone(ctx) }
 }
 
 func exported(cached []*cachedRow) []*Row {
@@ -132,14 +148,14 @@ type Page struct {
 	Counts map[Status]int
 }
 
-// SelectPage is like Select, for the page that follows a token. The token names the last row, so paging survives changes of the list.
-func (l *List) SelectPage(s *gatewayv1.GuestSelection, token string, size int) (Page, error) {
-	selected, counts, err := l.selectRows(s)
+// SelectPage returns the requested page of a selection. Its token names the last row, so paging survives changes of the list.
+func (l *List) SelectPage(ctx context.Context, req *gatewayv1.ListGuestsRequest, size int) (Page, error) {
+	selected, counts, err := selectRows(l.source(ctx, req.GetEveryone()), req.GetSelection())
 	if err != nil {
 		return Page{}, err
 	}
 	p := Page{Total: len(selected), Counts: counts}
-	if token != "" {
+	if token := req.GetPageToken(); token != "" {
 		var last cachedRow
 		decoded, err := base64.RawURLEncoding.DecodeString(token)
 		if err != nil || len(decoded) < len(last.ID) {

@@ -84,6 +84,7 @@ func (c *counts) add(r *guestlist.Row) {
 	}
 	c.notJoined++
 	switch {
+	case r.HandedOut:
 	case r.State == guestlist.NoLink:
 		c.missing++
 	case r.State != guestlist.Ready:

@@ -16,7 +16,7 @@ import (
 func (h *Handler) AddGuest(ctx context.Context, req *gatewayv1.AddGuestRequest) (*gatewayv1.AddGuestResponse, error) {
 	d, _, err := parseDetails(req.GetAttendee())
 	if err == nil && d.Name == "" && d.Email == "" {
-		err = guestlist.BadField("attendee.name", "enter a name or an email address")
+		err = badDetail("attendee.name", "missing", "enter a name or an email address")
 	}
 	if err == nil {
 		err = h.beginChange(ctx)
@@ -64,7 +64,7 @@ func (h *Handler) checkNew(d attendees.Details) error {
 	case i < 0:
 		return nil
 	case rows[i].State == guestlist.Cancelled:
-		return guestlist.BadField("attendee.name", "this person has a cancelled invitation: reinstate it instead")
+		return badDetail("attendee.name", "cancelled", "this person has a cancelled invitation: reinstate it instead")
 	}
-	return guestlist.BadField("attendee.name", "this person is already on the guest list")
+	return badDetail("attendee.name", "listed", "this person is already on the guest list")
 }

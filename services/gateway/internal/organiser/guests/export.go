@@ -1,13 +1,23 @@
 package guests
 
 import (
+	"cmp"
 	"io"
 	"strings"
 
 	"pinfold/internal/input/table"
 	"pinfold/internal/organiser/brand"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/core/guestlist"
 )
+
+// originWords has the status of each wearer without an invitation.
+var originWords = map[gatewayv1.GuestOrigin]string{
+	guestlist.ByPoster:      "joined by poster",
+	guestlist.ByCode:        "joined with a code",
+	guestlist.ByHardwarePin: "joined with a hardware pin",
+	guestlist.Erased:        "joined and erased",
+}
 
 // writeList writes guests.csv.
 func writeList(w io.Writer, e *brand.Event, rows []*guestlist.Row) error {
@@ -16,8 +26,8 @@ func writeList(w io.Writer, e *brand.Event, rows []*guestlist.Row) error {
 		return err
 	}
 	for _, r := range rows {
-		if err := file.Write(r.Name, r.Email, r.Organisation, r.Ticket, teamName(e, r.Organisation), strings.Join(r.Lists, ", "),
-			stateWords(r.State.String()), stateWords(r.MailState.String())); err != nil {
+		if err := file.Write(cmp.Or(r.Name, r.PublicName), r.Email, r.Organisation, r.Ticket, teamName(e, r.Organisation), strings.Join(r.Lists, ", "),
+			cmp.Or(originWords[r.Origin], stateWords(r.State.String())), stateWords(r.MailState.String())); err != nil {
 			return err
 		}
 	}

@@ -45,7 +45,7 @@ func (h *Handler) ListGuests(ctx context.Context, req *gatewayv1.ListGuestsReque
 	if err != nil {
 		return nil, err
 	}
-	page, err := h.SelectPage(req.GetSelection(), req.GetPageToken(), size)
+	page, err := h.SelectPage(ctx, req, size)
 	if err != nil {
 		return nil, err
 	}
@@ -53,17 +53,23 @@ func (h *Handler) ListGuests(ctx context.Context, req *gatewayv1.ListGuestsReque
 		NextPageToken: page.Next, PreviousPageToken: page.Previous, Offset: uint32(page.Offset), Total: uint32(page.Total),
 	}
 	for s, n := range page.Counts {
-		b.Counts = append(b.Counts, gatewayv1.GuestCount_builder{State: s.State, Mail: s.Mail, Problem: s.IsProblem(), Guests: uint32(n)}.Build())
+		b.Counts = append(b.Counts, gatewayv1.GuestCount_builder{State: s.State, Mail: s.Mail, Problem: s.Problem, Guests: uint32(n)}.Build())
 	}
+	rank := map[bool]int{true: 1}
 	slices.SortFunc(b.Counts, func(x, y *gatewayv1.GuestCount) int {
-		return cmp.Or(cmp.Compare(x.GetState(), y.GetState()), cmp.Compare(x.GetMail(), y.GetMail()))
+		return cmp.Or(cmp.Compare(x.GetState(), y.GetState()), cmp.Compare(x.GetMail(), y.GetMail()), rank[x.GetProblem()]-rank[y.GetProblem()])
 	})
 	for _, r := range page.Rows {
+		if !r.IsInvited() {
+			b.Guests = append(b.Guests, r.Proto(h.Vault))
+			continue
+		}
 		g, err := h.guest(r.ID)
 		if err != nil {
 			return nil, err
 		}
 		if g != nil {
+			g.SetPublicName(r.PublicName)
 			b.Guests = append(b.Guests, g)
 		}
 	}

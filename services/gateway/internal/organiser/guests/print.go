@@ -16,6 +16,7 @@ import (
 	"pinfold/internal/organiser/notice"
 	"pinfold/internal/organiser/sheets"
 	"pinfold/internal/organiser/slips"
+	"pinfold/internal/organiser/surname"
 	"pinfold/internal/serve"
 	"pinfold/internal/social/badge"
 	"pinfold/internal/vault/badgestore"
@@ -53,7 +54,7 @@ func (h *Handler) PrintGuests(req *gatewayv1.PrintGuestsRequest, stream grpc.Ser
 	if err := h.CatchUp(ctx); err != nil {
 		return err
 	}
-	rows, err := h.Select(req.GetSelection())
+	rows, uninvited, err := h.rowsToPrint(ctx, req, o.Language)
 	if err != nil {
 		return err
 	}
@@ -78,7 +79,8 @@ func (h *Handler) PrintGuests(req *gatewayv1.PrintGuestsRequest, stream grpc.Ser
 		h.Logger.Info("an organiser printed guests", "operator", operatorOf(ctx), "kind", kind.String(), "guests", printed)
 	}
 	summary := gatewayv1.PrintGuestsResponse_builder{
-		Printed: uint32(printed), LeftOut: uint32(len(rows) - printed), Notices: notice.Protos(mailing.LocalLinks(h.URL)),
+		Printed: uint32(printed), LeftOut: uint32(len(rows) - printed + uninvited), Uninvited: uint32(uninvited),
+		Notices: notice.Protos(mailing.LocalLinks(h.URL)),
 	}
 	if err := stream.Send(summary.Build()); err != nil {
 		return err
@@ -93,6 +95,24 @@ func (h *Handler) PrintGuests(req *gatewayv1.PrintGuestsRequest, stream grpc.Ser
 		}
 	}
 	return nil
+}
+
+// rowsToPrint returns the selected guests in the requested order, and how many selected wearers it left out because they have no
+// invitation. Those have no link, and have not agreed to a badge with their public name.
+func (h *Handler) rowsToPrint(ctx context.Context, req *gatewayv1.PrintGuestsRequest, language string) (rows []*guestlist.Row, uninvited int, err error) {
+	if req.GetEveryone() {
+		rows, err = h.SelectEveryone(ctx, req.GetSelection())
+	} else {
+		rows, err = h.Select(req.GetSelection())
+	}
+	selected := len(rows)
+	if req.GetKind() != gatewayv1.PrintKind_PRINT_KIND_LIST {
+		rows = slices.DeleteFunc(rows, func(r *guestlist.Row) bool { return !r.IsInvited() })
+	}
+	if req.GetBySurname() && !req.GetSample() {
+		surname.Sort(rows, language, func(r *guestlist.Row) string { return cmp.Or(r.Name, r.PublicName) })
+	}
+	return rows, selected - len(rows), err
 }
 
 // sample returns the image of a fictitious guest, and the number of rows that the real files would have.

@@ -181,7 +181,7 @@ func (h *Handler) leftOut(a audience) ([]notice.Notice, error) {
 	var noLink, held, noAddress, rejected int
 	for _, r := range rows {
 		switch {
-		case r.State == guestlist.NoLink:
+		case r.State == guestlist.NoLink && !r.HandedOut:
 			noLink++
 		case r.State == guestlist.Doubtful || r.State == guestlist.Unconfirmed:
 			held++

@@ -1,0 +1,77 @@
+package guests
+
+import (
+	"bytes"
+	"context"
+	"errors"
+
+	"pinfold/internal/organiser/attendees/match"
+	"pinfold/internal/serve"
+	"pinfold/internal/vault"
+	"pinfold/internal/vault/gueststore"
+	"pinfold/internal/vault/invitationstore"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway/internal/core/guestlist"
+	"pinfold/services/gateway/internal/core/invitation"
+)
+
+// CorrectName implements GuestService.
+func (h *Handler) CorrectName(ctx context.Context, req *gatewayv1.CorrectNameRequest) (*gatewayv1.CorrectNameResponse, error) {
+	var id vault.InvitationID
+	if err := id.UnmarshalText([]byte(req.GetId())); err != nil {
+		return nil, serve.Malformed("id", err)
+	}
+	name := oneLine(req.GetName())
+	if name == "" {
+		return nil, badDetail("name", "missing", "enter the name to print")
+	}
+	if err := checkLength("name", name); err != nil {
+		return nil, err
+	}
+	g, err := h.beginEdit(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	was := guestlist.DetailsOf(g)
+	if was.Name != req.GetWas() && was.Name != name {
+		return nil, errStale
+	}
+	want := was
+	want.Name = name
+	encoded, err := invitation.EncodeDetails(want.Proto())
+	if err != nil {
+		return nil, err
+	}
+	c := editOf(g, was, want, true)
+	c.SetDetails, c.Details, c.Traces = true, encoded, match.Traces(want)
+	switch outcomes, err := h.applyChanges(ctx, []change{c}); {
+	case err != nil:
+		return nil, err
+	case outcomes[0] == invitationstore.UpdateJoined:
+		if err := h.correctJoined(ctx, c, g, encoded); err != nil {
+			return nil, err
+		}
+	case outcomes[0] != invitationstore.UpdateApplied:
+		return nil, errStale
+	}
+	h.Logger.Info("an operator corrected a name", "operator", operatorOf(ctx))
+	return &gatewayv1.CorrectNameResponse{}, nil
+}
+
+// correctJoined replaces the details of a guest who has joined, unless they have changed since g was read. It records the edit first,
+// because after the details are replaced, a retry could no longer tell what the attendee list has.
+func (h *Handler) correctJoined(ctx context.Context, c change, g gueststore.Guest, details []byte) error {
+	if err := gueststore.Update(ctx, h.Vault, []vault.InvitationID{g.ID}, func(_ int, now gueststore.Guest) { c.adjust(now) }); err != nil {
+		return guestlist.Error(err)
+	}
+	err := invitationstore.Correct(ctx, h.Vault, g.ID, func(stored []byte) ([]byte, error) {
+		if !bytes.Equal(stored, g.Details) && !bytes.Equal(stored, details) {
+			return nil, errStale
+		}
+		return details, nil
+	})
+	if errors.Is(err, errStale) || errors.Is(err, vault.ErrEnded) {
+		return errStale
+	}
+	return guestlist.Error(err)
+}
