@@ -5,7 +5,7 @@ import { button, make } from "../lib/dom.js";
 import words from "../words/board/main.js";
 import { describeError } from "./desk/action.js";
 import { linkedBadge } from "./desk/badges.js";
-import { formatID, isWholeID, parseID, verbatim } from "./desk/format.js";
+import { formatID, isPinID, isWholeID, parseID, verbatim } from "./desk/format.js";
 import { drawMatch, findMatches } from "./desk/matches.js";
 import { personPage } from "./desk/person.js";
 import { walkIn } from "./desk/walkin.js";
@@ -18,22 +18,23 @@ import { walkIn } from "./desk/walkin.js";
 const typingPause = 400;
 const isUnknownID = (/** @type {unknown} */ error) => error instanceof Refused && (["UNKNOWN_PIN", "UNPAIRED_PIN"].includes(error.reason) || error.code === "invalid_argument");
 
-/** @param {import("./board.js").Call} call @param {import("./board.js").May} may */
-export function desk(call, may) {
+/** @param {import("./router.js").Board} board */
+export function desk(board) {
+	const { api: { desk: call }, may } = board;
 	const byName = may("support"), label = byName ? words.who : words.whoByID;
 	const field = make("input", { id: "who", type: "search", placeholder: label, ariaLabel: label, enterKeyHint: "search", dir: "auto", ...verbatim });
 	const notFound = make("p", { id: "not-found", className: "error", role: "alert" }), status = make("p", { id: "found", className: "status", role: "status" });
-	const list = make("ul", { id: "matches" }), person = personPage(call, may, openOther);
+	const list = make("ul", { id: "matches" }), person = personPage(board, openOther);
 	const back = button(words.back, () => search(true, false), { id: "back", hidden: true });
 	let turn = 0, timer = 0;
 
 	/** @param {Result} result */
 	function show({ person: chosen, matches, error = "" }) {
-		const { people, total } = matches ?? { people: [], total: 0 };
+		const { people, near, total } = matches ?? { people: [], near: [], total: 0 };
 		person.show(chosen);
-		list.replaceChildren(...people.map(match => drawMatch(match, () => openMatch(match.id))));
+		list.replaceChildren(...[...people, ...near].map(match => drawMatch(match, () => openMatch(match.id))));
 		status.textContent = total === undefined ? words.someMatches({ n: people.length })
-			: total > people.length ? words.moreMatches({ n: people.length, total }) : total ? words.matches({ n: total }) : "";
+			: total > people.length ? words.moreMatches({ n: people.length, total }) : total ? words.matches({ n: total }) : near.length ? words.onlyNear : "";
 		[notFound.textContent, field.ariaInvalid, back.hidden] = [error, String(error !== ""), true];
 		if (chosen || matches) element.dispatchEvent(new CustomEvent("problem", { bubbles: true })); // clears an earlier error
 	}
@@ -67,6 +68,7 @@ export function desk(call, may) {
 		if (matches?.people.length) return { matches, error: matches.warning };
 		const partial = submitted && id.length >= 4 ? Array.from(person.seen).filter(seen => seen.includes(id)) : [];
 		if (partial.length === 1) return { person: await person.load(partial[0]) };
+		if (matches?.near.length) return { matches, error: matches.warning };
 		if (whole && (!byName || /\d/.test(text))) return { error: words.notFound };
 		return { error: byName ? matches?.warning || words.noMatch : submitted ? words.wanted : "" };
 	}
@@ -75,7 +77,7 @@ export function desk(call, may) {
 	async function search(submitted, openSingle = submitted) {
 		const text = field.value.trim(), { person: found, matches } = await showLatest(() => find(text, submitted));
 		if (found) {
-			field.value = formatID(found.id);
+			if (isPinID(found.id)) field.value = formatID(found.id);
 			field.select(); // the next search is typed over it
 		} else if (openSingle && matches?.total === 1 && !matches.warning) {
 			await open(matches.people[0].id);

@@ -43,7 +43,7 @@ export function games() {
 	const taps = tile(words.taps), friendships = tile(words.friendships), waiting = tile(words.waiting), steps = tile(words.steps);
 	const parts = make("ul", { className: "parts" }), outcomes = make("tbody"), hourly = curve();
 	taps.element.append(hourly.svg);
-	steps.element.hidden = true; // until a pin has counted some
+	steps.element.hidden = true;
 	/** Halves by the minute, from every gateway that has answered: one that was just started knows no others. @type {Map<number, number>} */
 	const halves = new Map();
 
@@ -73,7 +73,7 @@ export function games() {
 		show(state) {
 			showPace(state);
 			if (state.outcomes) showOutcomes(state.outcomes);
-			if (state.steps) steps.element.hidden = !Number(state.steps.days);
+			steps.element.hidden &&= !Number(state.steps?.steps); // as in steps.js
 			if (state.steps) steps.set(short.format(Number(state.steps.steps)), words.days({ days: Number(state.steps.days), goals: Number(state.steps.goals) }));
 			const all = standings(state);
 			fill(parts, all, () => all.map(({ fresh, text }) => make("li", { className: fresh ? "fresh" : "" }, text)));

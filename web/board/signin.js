@@ -3,9 +3,11 @@
 import { onWake } from "../lib/api.js";
 import { make } from "../lib/dom.js";
 import { repairLink } from "../lib/rewritten.js";
+import consoleWords from "../words/board/console.js";
 import boardWords from "../words/board/main.js";
 import words from "../words/board/signin.js";
 import { describeError } from "./desk/action.js";
+import { more } from "./parts.js";
 import { resume } from "./signin/enrolment.js";
 import { useLink } from "./signin/link.js";
 import { forgetToken, storedToken, useToken } from "./signin/token.js";
@@ -55,7 +57,8 @@ function pasteForm(accept, signal) {
 		event.preventDefault();
 		void acceptFile(event.dataTransfer?.files[0]);
 	}, { signal });
-	return [make("label", {}, words.paste, text), make("label", {}, words.file, file)];
+	return [make("label", {}, words.paste, text), make("p", { className: "status" }, words.noLink),
+		more(consoleWords.technical, make("p", {}, words.forVolunteer), make("label", {}, words.file, file))];
 }
 
 /**
@@ -76,7 +79,7 @@ export function signIn(place, notice) {
 	}
 
 	return new Promise(resolve => {
-		const form = [error, make("p", {}, words.openLink), ...pasteForm(accept, signal), make("p", { className: "status" }, words.noLink)];
+		const form = [error, make("p", {}, words.openLink), ...pasteForm(accept, signal)];
 
 		/** Tries one way of signing in, and abandons the previous one. @param {(retrying: import("./signin/link.js").Retrying) => Promise<Operator | undefined>} work */
 		async function start(work) {

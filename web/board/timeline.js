@@ -12,15 +12,15 @@ import { formatLocal, formatTime } from "./dates.js";
 const lookUp = (table, key) => table[key] ?? "";
 
 /**
- * Returns an event as plain sentences. If a gateway of another version sends no known details, it returns the gateway's English text.
- * @param {Message} event @param {Record<string, string>} sports names by id
+ * Returns an event as plain sentences. It returns "" if a gateway of another version sends no known details.
+ * @param {Message} event @param {Record<string, string>} sports names by id @param {boolean} [named] whether the other person has a name, which replaces their support id
  * @returns {string}
  */
-export function describeEvent({ detail, text }, sports) {
-	if (!detail) return text;
+export function describeEvent({ detail }, sports, named = false) {
+	if (!detail) return "";
 	const { peerPin, qr, tappedMs, refusal, medal, background } = detail, type = String(detail.type).replace("EVENT_TYPE_", "");
 	const wording = detail.moved && lookUp(words.moveEvents, type) || qr && lookUp(words.qrEvents, type) || lookUp(words.events, type);
-	if (!wording) return text;
+	if (!wording) return "";
 	const reason = type === "PIN_RETIRED" ? detail.retirement : detail.revocation;
 	const sentence = wording === words.events.PIN_PAIRED && lookUp(words.addedBy, detail.addedBy) || format(wording, {
 		refusal: qr && refusal === "REFUSAL_EXPIRED" ? words.requestExpired : lookUp(words.refusals, refusal),
@@ -30,5 +30,6 @@ export function describeEvent({ detail, text }, sports) {
 		steps: detail.days.map((/** @type {Message} */ d) => words.daySteps({ steps: d.steps, day: formatLocal(d.day, "shortDay") })).join(words.separator),
 	});
 	if (!peerPin) return sentence;
-	return (qr ? words.qrTap : words.tap)({ pin: grouped(peerPin), time: tappedMs === "0" ? words.timeUnknown : formatTime(tappedMs, "short") }) + sentence;
+	const time = tappedMs === "0" ? words.timeUnknown : formatTime(tappedMs, "short");
+	return (named ? (qr ? words.qrTapAt : words.tapAt)({ time }) : (qr ? words.qrTap : words.tap)({ pin: grouped(peerPin), time })) + sentence;
 }

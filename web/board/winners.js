@@ -3,7 +3,9 @@
 import { button, fill, make } from "../lib/dom.js";
 import words from "../words/board/winners.js";
 import { describeError } from "./desk/action.js";
+import { loadNames } from "./desk/names.js";
 import { actions, count } from "./parts.js";
+import { hasSteps } from "./steps.js";
 
 /** @typedef {import("../lib/api.js").Message} Message */
 
@@ -16,7 +18,7 @@ function row({ rank, wearer, name, organisation, invitationName, unlisted, restr
 	const cautions = [unlisted && words.unlisted, restricted && words.restricted, unreadable && words.unreadable].filter(Boolean);
 	const entry = button("", () => open(wearer));
 	entry.append(make("span", { className: "rank" }, count(rank)),
-		make("span", {}, name || invitationName ? make("strong", {}, make("bdi", {}, name || invitationName)) : make("code", {}, wearer),
+		make("span", {}, name || invitationName ? make("strong", {}, make("bdi", {}, name || invitationName)) : words.unnamed,
 			...details.map(text => make("small", {}, make("bdi", {}, text))), ...cautions.map(text => make("small", { className: "bad" }, text))),
 		make("span", { className: "score" }, count(score)));
 	return make("li", {}, entry);
@@ -47,16 +49,31 @@ function leaderboard(score, open, load, ...controls) {
 	return { element: make("section", { id: `most-${score}`, className: "card" }, header, failure, list, status, more), refresh };
 }
 
-/** @param {{ call: import("./board.js").Call, may: import("./board.js").May, openPerson: (wearer: string) => unknown }} tools */
-export function winnersPanel({ call, may, openPerson }) {
+/** @param {Pick<import("./router.js").Board, "may" | "store"> & { call: import("./board.js").Call, openPerson: (wearer: string) => unknown }} tools */
+export function winnersPanel({ call, may, store, openPerson }) {
+	/** Loads a leaderboard. It has names only for the role support, so other roles get the wall's. @param {string} method @param {Message} request */
+	async function load(method, request) {
+		const response = await call(`GatewayService/${method}`, { ...request, withNames: true }), /** @type {Message[]} */ places = response.places;
+		const names = may("support") ? {} : await loadNames(call, places.map(place => place.wearer));
+		for (const place of places) place.name ||= names[place.wearer]?.publicName;
+		return response;
+	}
+
 	const dayField = make("input", { type: "date", id: "steps-day", ariaLabel: words.day });
 	let day = ""; // empty for today in the event's time zone
-	const friends = leaderboard("friends", openPerson, pageSize => call("GatewayService/ListLeaderboard", { pageSize, withNames: true }));
-	const steps = leaderboard("steps", openPerson, pageSize => call("GatewayService/ListStepsLeaderboard", { pageSize, day, withNames: true }), dayField);
+	const friends = leaderboard("friends", openPerson, pageSize => load("ListLeaderboard", { pageSize }));
+	const steps = leaderboard("steps", openPerson, pageSize => load("ListStepsLeaderboard", { pageSize, day }), dayField);
+	steps.element.hidden = true;
 
 	async function refreshSteps() {
-		const response = await steps.refresh();
+		const response = !steps.element.hidden && await steps.refresh();
 		if (response && document.activeElement !== dayField) dayField.value = response.day;
+	}
+
+	function showSteps() {
+		if (!steps.element.hidden || !hasSteps(store)) return;
+		steps.element.hidden = false;
+		void refreshSteps();
 	}
 
 	dayField.addEventListener("change", () => {
@@ -65,11 +82,13 @@ export function winnersPanel({ call, may, openPerson }) {
 	});
 	const note = make("p", { className: "status" }), element = make("div", { id: "winners" }, note, friends.element, steps.element);
 	const refresh = async () => void await Promise.all([friends.refresh(), refreshSteps()]);
+	store.addEventListener("change", showSteps);
+	showSteps();
 	return {
 		element, refresh,
 		/** Once the event is finished, one note replaces the names and the cautions. @param {boolean} finished */
 		showFinished(finished) {
-			note.textContent = finished ? words.finished : may("support") ? "" : words.idsOnly;
+			note.textContent = finished ? words.finished : may("support") ? "" : words.wallNamesOnly;
 			if (element.classList.contains("finished") !== element.classList.toggle("finished", finished)) void refresh();
 		},
 	};

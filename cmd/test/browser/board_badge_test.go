@@ -68,7 +68,7 @@ func TestBoardBadges(t *testing.T) {
 	t.Log("After joining, the badge's link finds its owner, and a button has the same link")
 	wearer := phoneWearer(t, e.Fixture, invitation)
 	desk.fills("#who", first)
-	desk.reads("Zoë <Martin>", "Friends: 0", "Badge …"+first[len(first)-6:])
+	desk.reads("Zoë <Martin>", "Friends: 0", "Badge 1, created")
 	desk.picture("desk-badges")
 	desk.clicks("Correct the name")
 	desk.fills("dialog input", "Zoë Marten")

@@ -174,7 +174,8 @@ func TestBoardRecovery(t *testing.T) {
 	var supportID string
 	phone.Eval(`document.querySelector("#support-id").textContent`, &supportID)
 	o.fills("#who", supportID)
-	o.reads(supportID+" phone, in use", ana.Wearer.String(), "Friends: 1")
+	o.reads(supportID+" phone, in use", "Friends: 1")
+	o.until(fmt.Sprintf(`document.querySelector("#desk .technical").textContent.includes(%q)`, ana.Wearer))
 
 	for _, lang := range []string{"en", "ja", "fr"} {
 		o := openBoard(ctx, t, at, lang, token)
@@ -213,7 +214,7 @@ func checkBoardWording(o officer, lang string) {
 	for i, text := range evaluate[[]string](o.window, fmt.Sprintf(`import("/web/board/timeline.js").then(({ describeEvent }) => %s.map(([type, refusal]) => describeEvent({
 		text: "SERVER TEXT", detail: { type, refusal, medal: "MEDAL_GOLD", friends: 1, days: [{ day: "2021-07-23", steps: 1 }], retirement: "RETIREMENT_LOST", revocation: "REVOCATION_FRAUD" },
 	}, {})))`, list)) {
-		if seen[text] || boardJargon.MatchString(text) {
+		if text == "" || seen[text] || boardJargon.MatchString(text) {
 			o.Errorf("%s: %v reads %q, want plain wording of its own", lang, cases[i], text)
 		}
 		seen[text] = true

@@ -73,6 +73,7 @@ func TestBoardStaff(t *testing.T) {
 	olga := openStaffLink(e.browser, t, e.url+"/board#staff", 1280)
 	olga.reads("Open the sign-in link")
 	olga.checkPage("sign-in")
+	olga.wantBrief("main", 120)
 	evaluate[string](olga.window, `location.hash = "`+parseLink(t, first).Fragment+`"`)
 	olga.enters("Your name", "Olga Lind")
 	olga.checkPage("sign-in-link")
@@ -81,6 +82,7 @@ func TestBoardStaff(t *testing.T) {
 	olga.reload()
 	olga.reads("Olga Lind", "This browser")
 	olga.checkPage("staff-empty")
+	olga.wantBrief("main", 120)
 	olga.clicks("Sign out")
 	olga.reads("No other organiser is signed in")
 	olga.clicks("Stay signed in")
@@ -131,7 +133,15 @@ func TestBoardStaff(t *testing.T) {
 	if _, err := e.Operator(laptop.Bearer).PairingCode(t.Context(), wearer, 0); err != nil {
 		t.Fatal(err)
 	}
-	olga.click(usable("#staff .card:first-of-type button", `e.ariaLabel?.includes("`+laptop.GetName()+`")`))
+	if _, err := e.Operator(laptop.Bearer).Restrict(t.Context(), wearer, gatewayv1.Restriction_RESTRICTION_HIDDEN); err != nil {
+		t.Fatal(err)
+	}
+	for reader, text := range map[*officer]string{&olga: "Hidden by Olga Lind (other device)", &desk: "Hidden by an organiser"} {
+		reader.opens("Moderation")
+		reader.reads("Ana Silva", text)
+	}
+	olga.opens("Staff")
+	olga.click(usable("#staff .card:first-of-type button", `e.ariaLabel?.startsWith("Revoke: Olga Lind (other device)") && e.closest(".card").innerText.includes("Signed in")`))
 	olga.reads("Their access ends within five seconds")
 	olga.savePage("staff-revoke")
 	olga.click(usable("dialog .act", "true"))
@@ -141,6 +151,7 @@ func TestBoardStaff(t *testing.T) {
 	olga.reads("Former staff", "Unused links")
 	olga.enters("Access", "custom")
 	olga.checkPage("staff-full")
+	olga.wantNoIDs()
 	olga.click(usable("button", `e.ariaLabel?.startsWith("Revoke: Front desk")`))
 	olga.click(usable("dialog .act", "true"))
 	desk.reads("Your access was revoked.")

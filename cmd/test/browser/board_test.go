@@ -13,6 +13,7 @@ import (
 
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
+	cardv1 "pinfold/proto/pinfold/card/v1"
 )
 
 // officer is somebody at a desk, with the operators' board open.
@@ -53,6 +54,7 @@ func TestBoard(t *testing.T) {
 	alice, bob, carol := harness.NewPerson(1), harness.NewPerson(2), harness.NewPerson(3)
 	w.Enrol(t, alice, bob, carol)
 	w.Befriend(t, alice, bob)
+	w.SetCard(t, carol, cardv1.Card_builder{Name: cardv1.Field_builder{Text: "Carol Ünal", Audience: cardv1.Audience_AUDIENCE_EVERYONE}.Build()})
 	half, _ := harness.TapPins(t, alice, carol)
 	if _, err := w.Deliver(ctx, alice.Pin, half); err != nil {
 		t.Fatal(err)
@@ -66,7 +68,7 @@ func TestBoard(t *testing.T) {
 	}
 	o.picture("board-token")
 	o.fills("#token", "eyJ.e30.x")
-	o.reads("This is not an operator token.")
+	o.reads("This is not a sign-in link.")
 	support := w.OperatorToken(t, "support")
 	o.fills("#token", support)
 	o.reads("desk-1", "All is well")
@@ -80,11 +82,17 @@ func TestBoard(t *testing.T) {
 	o.fills("#who", " "+strings.ReplaceAll(groupedID(pin), "-", " – "))
 	o.reads("Friends: 1", "They became friends.", "Not friends yet: the other pin has not synced")
 	o.checkPage("desk-person")
+	o.wantTexts(".timeline .other", "Carol Ünal", "Person 2")
+	o.wantNoIDs()
+	o.until(`!document.querySelector("[value=EVENT_KIND_STEPS]")`)
+	o.fills("#desk header input", "unal")
+	o.wantTexts(".timeline .other", "Carol Ünal")
 	o.fills("#desk header input", groupedID(carol.Pin.ID().String()))
 	if got := evaluate[string](o.window, `document.querySelector(".timeline").innerText`); !strings.Contains(got, "Not friends yet") || strings.Contains(got, "became friends") {
 		t.Errorf("with one of the two, this has happened: %s", got)
 	}
 	o.fills("#desk header input", "")
+	w.SetCard(t, carol, cardv1.Card_builder{}) // the reload after the next action drops her name
 	o.clicks("Retire")
 	o.reads("To confirm, type " + strings.ToUpper(pin[12:]))
 	o.fills("dialog input", pin[12:])
@@ -92,6 +100,7 @@ func TestBoard(t *testing.T) {
 	o.picture("board-retire")
 	o.clicks("Retire")
 	o.reads("Retire: done.", "The pin was permanently retired. It is faulty.", "By desk-1")
+	o.lacks("Carol")
 
 	const direct = `[...document.querySelectorAll("#desk button")].map(one => one.textContent).filter(name => /Erase|Revoke/.test(name)).join()`
 	if got := evaluate[string](o.window, direct); got != "" {

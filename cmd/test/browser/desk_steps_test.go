@@ -6,6 +6,8 @@ import (
 	"context"
 	"fmt"
 	"net/url"
+	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/chromedp/chromedp"
@@ -37,6 +39,26 @@ func parseLink(t testing.TB, link string) *url.URL {
 		t.Fatal(err)
 	}
 	return at
+}
+
+// rawID matches a wearer id, a shortened id and a generated operator name.
+var rawID = regexp.MustCompile(`\b[a-z2-7]{26}\b|\b[a-z]*[2-7][a-z2-7]*…|\b(desk|organiser)-[0-9a-f]{4}`)
+
+// wantNoIDs checks the visible text.
+func (o officer) wantNoIDs() {
+	o.Helper()
+	if id := rawID.FindString(evaluate[string](o.window, `document.body.innerText`)); id != "" {
+		o.Errorf("the page shows the id %s", id)
+	}
+}
+
+// wantBrief checks the number of visible words in an element.
+func (o officer) wantBrief(selector string, limit int) {
+	o.Helper()
+	text := evaluate[string](o.window, fmt.Sprintf(`document.querySelector(%q).innerText`, selector))
+	if n := len(strings.Fields(text)); n > limit {
+		o.Errorf("%s has %d words, want at most %d: %s", selector, n, limit, text)
+	}
 }
 
 // search submits a query.

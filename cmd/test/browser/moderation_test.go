@@ -224,6 +224,8 @@ func TestCompanionModeration(t *testing.T) {
 	desk.opens("Moderation")
 	desk.reads("Harassment or threats", "He follows me.", "https://scam.example/win", "Impersonation", "Cheap Coins", "Erased account", "Too late")
 	desk.lacks("Doris")
+	desk.reads("Taro Yamada", "Public name: "+rude, "Reported by Ana Silva")
+	desk.wantNoIDs()
 	desk.wantTexts("#complaints a, #complaints b, #complaints .bad")
 	desk.checkView("queue")
 	desk.picture("moderation-queue")
@@ -235,6 +237,7 @@ func TestCompanionModeration(t *testing.T) {
 		desk.until(fmt.Sprintf(`document.querySelectorAll("#complaints h4").length === %d`, left))
 	}
 	desk.reads("There are no open complaints.")
+	desk.wantBrief("main", 120)
 	desk.clicks("Menu")
 	desk.wantTexts("#tab-moderation", "Moderation")
 
@@ -244,7 +247,7 @@ func TestCompanionModeration(t *testing.T) {
 	desk.opens("Help desk")
 	desk.findPerson("rude", "taro@example.jp")
 	desk.clicks("Hide")
-	wearer, err := client.ParseWearerID(poll[string](desk.visitor, `document.querySelector("dialog code")?.textContent`))
+	wearer, err := client.ParseWearerID(poll[string](desk.visitor, `document.querySelector("dialog") && document.querySelector("#desk .technical").textContent.split(" ").at(-1)`))
 	if err != nil {
 		t.Fatal(err)
 	}

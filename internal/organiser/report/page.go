@@ -71,7 +71,7 @@ func (p page) Footer() string {
 		offsets = []string{utcOffset(p.Created)}
 	}
 	slices.Sort(offsets)
-	return p.Say("footer", "date", p.date(p.Created), "time", clock(p.Created), "n", p.Totals.GetFacts(), "zone", strings.Join(slices.Compact(offsets), ", "))
+	return p.Say("footer", "date", p.date(p.Created), "time", clock(p.Created), "zone", strings.Join(slices.Compact(offsets), ", "))
 }
 
 func (p page) AverageFriends() string {

@@ -122,6 +122,7 @@ var callable = map[string]string{
 	"gateway.v1.CollectionService/DrawPin":    "SESSION",
 	"gateway.v1.CollectionService/ListParts":  "ANYONE",
 	"gateway.v1.DeskService/ListRevokedCodes": "SUPPORT",
+	"gateway.v1.DeskService/GetNames":         "SUPPORT AUDIT",
 
 	"gateway.v1.StaffService/InspectStaffLink": "ANYONE",
 	"gateway.v1.StaffService/EnrolStaff":       "ANYONE",

@@ -177,7 +177,8 @@ var methods = map[string]cost{
 	audit + "GetCertificate": dear,
 	audit + "GetCheckpoint":  dear, // signs one that nobody has asked for yet
 
-	"/pinfold.gateway.v1.DeskService/ListRevokedCodes": act, // decodes every code
+	"/pinfold.gateway.v1.DeskService/ListRevokedCodes": act,  // decodes every code
+	"/pinfold.gateway.v1.DeskService/GetNames":         scan, // decrypts up to 500 cards and invitations
 
 	staff + "InspectStaffLink": open,
 	staff + "EnrolStaff":       open,

@@ -3,6 +3,7 @@
 import { make } from "../../lib/dom.js";
 import words from "../../words/board/main.js";
 import { formatTime } from "../dates.js";
+import { technical } from "../parts.js";
 import { choice, reasons } from "./action.js";
 import { formatID } from "./format.js";
 import { detailList, joinState, nameOf } from "./invitation.js";
@@ -13,11 +14,12 @@ import { detailList, joinState, nameOf } from "./invitation.js";
  * @property {import("../board.js").Call} call
  * @property {import("../board.js").May} may
  * @property {(action: import("./action.js").Action) => HTMLElement} act creates an action's button
+ * @property {(operator: string) => string} staff describes a member of the staff
  * @property {() => Promise<Record<string, string>>} loadCollectibles returns their names by id
  */
 
-/** @param {Message} invitation */
-const identity = invitation => [make("h2", {}, make("bdi", {}, nameOf(invitation) || words.unnamed), " ", joinState(invitation)),
+/** @param {Message} invitation @param {string} [name] for an invitation that has none */
+const identity = (invitation, name = words.unnamed) => [make("h2", {}, make("bdi", {}, nameOf(invitation) || name), " ", joinState(invitation)),
 	detailList(invitation, ["organisation", "email", "ticket"])];
 
 /** @param {HTMLElement} button @param {string} hint */
@@ -36,8 +38,8 @@ export function drawInvited({ call, act }, invitation) {
 		make("menu", {}, act({ name: "revoke", style: "danger", fields, run: () => call("InvitationService/RevokeInvitation", { id }) }))];
 }
 
-/** A wearer, or a pin that has none. @param {Tools} tools @param {Message} found a FoundWearer @param {Message} [invitation] */
-export function drawAccount({ call, may, act, loadCollectibles }, { wearer, erased, friends, pins, sessions }, invitation) {
+/** A wearer, or a pin that has none. @param {Tools} tools @param {Message} found a FoundWearer @param {string} name @param {Message} [invitation] */
+export function drawAccount({ call, may, act, loadCollectibles }, { wearer, erased, friends, pins, sessions }, name, invitation) {
 	const active = !!wearer && !erased, support = active && may("support"), direct = active && may("direct");
 	const named = invitation && Object.values(invitation.attendee ?? {}).some(Boolean) ? invitation : undefined;
 	const details = () => named ? [detailList(named)] : [];
@@ -65,21 +67,21 @@ export function drawAccount({ call, may, act, loadCollectibles }, { wearer, eras
 				})));
 	}
 
-	const title = [wearer ? words.wearer : words.nobody, " ", make("code", {}, wearer)];
 	return [
-		...named ? identity(named) : [make("h2", {}, ...title)],
-		make("p", {}, erased ? words.erased : wearer ? words.friends({ n: friends }) : words.unpairedMeans, named && make("small", { className: "wearer" }, ...title)),
-		...support ? [mainAction(act({ name: "recover", id: named ? "" : wearer, style: "primary", fields: identityCheck, run: () => call("MakePairingCode", { wearer }) }), words.recoverHint)] : [],
+		...named ? identity(named, name) : [make("h2", {}, make("bdi", {}, name))],
+		make("p", {}, erased ? words.erased : wearer ? words.friends({ n: friends }) : words.unpairedMeans),
+		...support ? [mainAction(act({ name: "recover", style: "primary", fields: identityCheck, run: () => call("MakePairingCode", { wearer }) }), words.recoverHint)] : [],
 		make("ul", { className: "rows" }, ...pins.toSorted((/** @type {Message} */ a, /** @type {Message} */ b) => b.paired - a.paired).map(drawPin)),
 		make("details", { hidden: !active }, make("summary", {}, words.sessions({ n: sessions.length }), (support || direct) && words.else),
 			make("ul", { className: "rows" }, ...sessions.map((/** @type {Message} */ s) => make("li", {}, words.session({ pin: formatID(s.pin), time: formatTime(s.usedMs, "exact") })))),
 			make("menu", {},
-				support && act({ name: "endSessions", id: wearer, run: () => call("EndSessions", { wearer }) }),
+				support && act({ name: "endSessions", run: () => call("EndSessions", { wearer }) }),
 				support && named && act({ name: "removeDetails", style: "danger", fields: details, run: () => call("InvitationService/RevokeInvitation", { id: named.id }) }),
 				direct && act({
 					name: "award", id: wearer, style: "danger", fields: awards,
 					run: (award, reason) => call("RevokeAward", { wearer, reason, [award.startsWith("MEDAL_") ? "medal" : "background"]: award }),
 				}),
 				direct && act({ name: "erase", id: wearer, style: "danger", fields: details, run: () => call("EraseWearer", { wearer }) }))),
+		...wearer ? [technical(`Wearer id: ${wearer}`)] : [],
 	];
 }

@@ -6,7 +6,7 @@ import { qrCode } from "../../lib/qr.js";
 import { loadPublicURL } from "../../lib/site.js";
 import words from "../../words/board/main.js";
 import { formatTime } from "../dates.js";
-import { formatID, verbatim } from "./format.js";
+import { formatID, isPinID, verbatim } from "./format.js";
 import { isLocal } from "../parts.js";
 
 /**
@@ -17,6 +17,7 @@ import { isLocal } from "../parts.js";
  * @property {ActionName} name
  * @property {(...chosen: string[]) => Promise<Message>} run receives the value of each select among the fields
  * @property {string} [id] the pin, wearer or friendship that it affects
+ * @property {string} [subject] the name of whom it affects
  * @property {"primary" | "danger"} [style] to confirm a dangerous action on an id, the operator types the end of the id
  * @property {() => HTMLElement[] | Promise<HTMLElement[]>} [fields] more content for the confirmation dialog
  */
@@ -54,8 +55,12 @@ export async function showCode(action, name, { code, expiresMs = "0", warning = 
  * A button that asks for confirmation and then runs an action.
  * @param {Action} action @param {(name: ActionName, response: Message) => Promise<void>} finished
  */
-export const actionButton = ({ name, run, id = "", style, fields = () => [] }, finished) => button(words.acts[name][0], async () => {
+export const actionButton = ({ name, run, id = "", subject = "", style, fields = () => [] }, finished) => button(words.acts[name][0], async () => {
 	const [title, effect] = words.acts[name], content = await fields(), typed = style === "danger" && id ? [typedConfirmation(id)] : [];
-	if (!await ask(title, id ? [formatID(id), effect] : [effect], { yes: title }, words.no, ...content, ...typed)) return;
+	const named = content.some(part => part.textContent?.includes(subject));
+	const target = make("p", { className: "subject" }, !named && make("bdi", {}, subject), " ", isPinID(id) && make("span", {}, words.pin({ pin: formatID(id) })));
+	const answer = ask(title, [effect], { yes: title }, words.no, ...content, ...typed);
+	if (target.textContent?.trim()) document.querySelector("body > dialog:last-of-type h2")?.after(target);
+	if (!await answer) return;
 	await finished(name, await run(...content.flatMap(field => field.querySelector("select")?.value ?? [])));
 }, { className: style === "primary" ? "act" : style ?? "" });

@@ -74,7 +74,7 @@ export function drawBadges({ call, act }, { invitation, found, badges: { badges 
 
 	/** @param {Message} badge */
 	function drawBadge(badge) {
-		const name = words.badges.named({ end: badge.id.slice(-6), time: formatTime(badge.createdMs, "exact") }), fields = () => [make("p", {}, name)];
+		const name = words.badges.named({ n: badges.indexOf(badge) + 1, time: formatTime(badge.createdMs, "exact") }), fields = () => [make("p", {}, name)];
 		const disable = () => call("BadgeService/DisableBadge", { id: badge.id });
 		const actions = [
 			button(words.badges.print, () => show(badge)),

@@ -2,8 +2,10 @@
 
 import { grouped } from "../../lib/code.js";
 
+export const isPinID = (/** @type {string} */ id) => id.length === 16;
+
 /** Pin ids are shown as support ids. @param {string} id */
-export const formatID = id => id.length === 16 ? grouped(id) : id;
+export const formatID = id => isPinID(id) ? grouped(id) : id;
 
 /** Normalises a typed id, or part of one. It ignores case and separators, and reads O, I and L in a support id as digits. @param {string} text */
 export function parseID(text) {
@@ -15,7 +17,7 @@ export function parseID(text) {
 export const isWholeID = id => /^([0-9a-f]{16}|[a-z2-7]{26})$/.test(id);
 
 /** The request that selects a pin or a wearer. @param {string} id */
-export const byID = id => id.length === 16 ? { pin: id } : { wearer: id };
+export const byID = id => isPinID(id) ? { pin: id } : { wearer: id };
 
 /** Input properties that keep the browser from correcting, suggesting or remembering what is typed. */
 export const verbatim = { autocomplete: /** @type {"off"} */ ("off"), autocapitalize: "off", spellcheck: false };

@@ -4,30 +4,44 @@ import { translatedName } from "../../lib/brand.js";
 import { fill, make } from "../../lib/dom.js";
 import words from "../../words/board/main.js";
 import { zoneVersion } from "../dates.js";
+import { hasSteps } from "../steps.js";
 import { drawAccount, drawInvited } from "./account.js";
 import { actionButton, describeError, reasons, showCode } from "./action.js";
 import { drawBadges, loadBadges } from "./badges.js";
-import { byID, formatID, isWholeID } from "./format.js";
+import { byID, isWholeID } from "./format.js";
 import { historyView } from "./history.js";
 import { nameOf } from "./invitation.js";
+import { knownName, loadNames, operatorLabel, personLabel } from "./names.js";
 import { drawRestriction, restrictionTag } from "./restriction.js";
 
 /**
  * @typedef {import("../../lib/api.js").Message} Message
  *
  * id is a pin id or a wearer id, or an invitation's id until the person joins. A revoked invitation has only its id.
- * @typedef {{ id: string, invitation?: Message, found?: Message, page?: Message, moderation?: Message, badges?: import("./badges.js").Badges }} Person
+ * @typedef {{ id: string, invitation?: Message, found?: Message, page?: Message, moderation?: Message, badges?: import("./badges.js").Badges, names?: import("./names.js").Names }} Person
  */
 
-/** @param {import("../board.js").Call} call @param {import("../board.js").May} may @param {(wearer: string) => unknown} open shows another wearer */
-export function personPage(call, may, open) {
-	const head = make("div"), badges = make("div", { id: "badges" }), done = make("p", { role: "status", className: "status" }), known = make("datalist", { id: "known" });
+/** The name to show to the attendee too, or "". @param {Person} [person] */
+const ownName = person => nameOf(person?.invitation) || knownName(person?.names ?? {}, person?.found?.wearer);
+
+/** The heading of a person's page. @param {Person} [person] */
+function titleOf(person) {
+	const { found, names = {} } = person ?? {};
+	return ownName(person) || (!found ? words.unnamed : found.wearer ? personLabel(names, found.wearer) : words.nobody);
+}
+
+/** @param {import("../router.js").Board} board @param {(wearer: string) => unknown} open shows another wearer */
+export function personPage(board, open) {
+	const { api: { desk: call }, may, store } = board, staff = (/** @type {string} */ name) => operatorLabel(board, name);
+	const head = make("div"), badges = make("div", { id: "badges" }), done = make("p", { role: "status", className: "status" });
 	const restriction = make("div", { id: "restriction" }), mark = make("span");
-	const act = (/** @type {import("./action.js").Action} */ action) => actionButton(action, finished), tools = { call, may, act, loadCollectibles };
-	const history = historyView(call, open, friendship => may("direct") && act({
-		name: "friendship", id: friendship, style: "danger", fields: () => [reasons("REVOCATION", "fraud", "error")], run: reason => call("RevokeFriendship", { friendship, reason }),
+	const act = (/** @type {import("./action.js").Action} */ action) => actionButton({ subject: titleOf(current), ...action }, finished);
+	const tools = { call, may, act, staff, loadCollectibles };
+	const history = historyView(tools, open, (friendship, other) => may("direct") && act({
+		name: "friendship", id: friendship, subject: words.pair({ first: titleOf(current), second: other }), style: "danger",
+		fields: () => [reasons("REVOCATION", "fraud", "error")], run: reason => call("RevokeFriendship", { friendship, reason }),
 	}));
-	const element = make("section", { id: "desk", hidden: true }, head, badges, restriction, done, history.element, known);
+	const element = make("section", { id: "desk", hidden: true }, head, badges, restriction, done, history.element);
 	/** The pin ids and wearer ids that were shown. @type {Set<string>} */
 	const seen = new Set();
 	/** @type {Record<string, string>} */
@@ -52,11 +66,11 @@ export function personPage(call, may, open) {
 			return invitation?.wearer ? load(invitation.wearer) : { id, invitation, badges: invitation && await loadBadges(call, { invitation: invitation.id }) };
 		}
 		const [found, page] = await Promise.all([call("FindWearer", byID(id)), call("GetTimeline", byID(id)), id === current?.id || loadCollectibles()]);
-		if (!may("support") || !found.wearer || found.erased) return { id, found, page };
-		const { wearer } = found;
+		const { wearer } = found, names = loadNames(call, [wearer, ...history.others(id, page)]);
+		if (!may("support") || !wearer || found.erased) return { id, found, page, names: await names };
 		const [invitation, badges, moderation] = await Promise.all([findInvitation({ wearer }), loadBadges(call, { wearer }),
 			call("ModerationService/GetModeration", { wearer }).catch(error => ({ error: describeError(error) }))]); // the other actions work without it
-		return { id, found, page, invitation, badges, moderation };
+		return { id, found, page, invitation, badges, moderation, names: await names };
 	}
 
 	/** Shows a person, or hides the page. @param {Person} [person] */
@@ -65,19 +79,18 @@ export function personPage(call, may, open) {
 		current = person;
 		element.hidden = !person;
 		if (!person) return;
-		const { id, invitation, found, page, moderation } = person;
-		fill(head, [{ ...found, seq: 0 }, invitation, zoneVersion], () =>
-			found ? drawAccount(tools, found, invitation) : invitation ? drawInvited(tools, invitation) : [make("h2", {}, words.revoked)]);
+		const { id, invitation, found, page, moderation, names = {} } = person, title = titleOf(person);
+		fill(head, [{ ...found, seq: 0 }, title, invitation, zoneVersion], () =>
+			found ? drawAccount(tools, found, title, invitation) : invitation ? drawInvited(tools, invitation) : [make("h2", {}, words.revoked)]);
 		const tag = moderation && restrictionTag(moderation); // on a phone, the restriction's own part is below the fold
 		head.querySelector("h2")?.append(mark);
 		mark.replaceChildren(...tag ? [" ", tag] : []);
-		fill(badges, [id, invitation, person.badges, zoneVersion], () => person.badges ? drawBadges(tools, person, reload) : []);
-		fill(restriction, [id, moderation, zoneVersion], () => moderation ? drawRestriction(tools, moderation) : []);
+		fill(badges, [id, title, invitation, person.badges, zoneVersion], () => person.badges ? drawBadges(tools, person, reload) : []);
+		fill(restriction, [id, title, moderation, store.get("StaffService/ListStaff")?.members.length, zoneVersion], () => moderation ? drawRestriction(tools, moderation) : []);
 		history.element.hidden = !page;
 		if (!found || !page) return;
-		history.show(id, page, collectibles);
+		history.show(id, page, { names, collectibles, title, steps: hasSteps(store), severalPins: found.pins.length > 1 });
 		for (const one of [found.wearer, ...found.pins.map((/** @type {Message} */ p) => p.pin)]) if (one) seen.add(one);
-		fill(known, seen.size, () => Array.from(seen, one => make("option", { value: formatID(one) })));
 	}
 
 	async function reload() {
@@ -96,7 +109,7 @@ export function personPage(call, may, open) {
 
 	/** @param {import("./action.js").ActionName} name @param {Message} response */
 	async function finished(name, response) {
-		if (response.code) await showCode(name, nameOf(current?.invitation), response);
+		if (response.code) await showCode(name, ownName(current), response);
 		await reload();
 		done.textContent = response.code ? "" : response.notice ?? (response.already ? words.already : words.done({ act: words.acts[name][0] }));
 		if (document.activeElement === document.body) focus(); // the button has gone

@@ -37,21 +37,21 @@ export function restrictionButtons({ call, act }, account) {
 		if (current !== restrictionOf(account) && current !== restriction) return { notice: words.changedMeanwhile };
 		return call("ModerationService/RestrictAccount", { wearer, restriction });
 	}
-	const fields = () => [make("dl", { className: "details" }, ...identity(account), make("dt", {}, words.wearer), make("dd", {}, make("code", {}, wearer)))];
+	const fields = () => [make("dl", { className: "details" }, ...identity(account))];
 	return transitions[restrictionOf(account)].map(([name, restriction]) => act({ name, fields, style: name === "suspend" ? "danger" : undefined, run: () => restrict(restriction) }));
 }
 
 /** @param {Message} account */
 const identity = account => [make("dt", {}, words.publicName), make("dd", {}, make("bdi", {}, publicName(account) || words.noPublicName))];
 
-/** Who changed the restriction, and when. @param {Message} change a RestrictionChange */
-export const describeChange = change => words.change({ what: words.changes[restrictionOf(change)], operator: change.operator, time: formatTime(change.timeMs, "exact") });
+/** Who changed the restriction, and when. @param {Message} change a RestrictionChange @param {(operator: string) => string} staff */
+export const describeChange = (change, staff) => words.change({ what: words.changes[restrictionOf(change)], operator: staff(change.operator), time: formatTime(change.timeMs, "exact") });
 
-/** The part of a person's page. @param {Tools} tools @param {Message} account a Moderation, or { error } if it could not be loaded */
+/** The part of a person's page. @param {import("./account.js").Tools} tools @param {Message} account a Moderation, or { error } if it could not be loaded */
 export function drawRestriction(tools, account) {
 	const title = make("h3", {}, words.title);
 	if (account.error) return [title, make("p", { className: "error" }, account.error)];
 	return [title, make("dl", { className: "details" }, ...identity(account), make("dt", {}, words.restriction), make("dd", {}, restrictionTag(account) || words.restrictions[none])),
-		make("ol", { className: "changes" }, ...account.history.toReversed().map((/** @type {Message} */ change) => make("li", {}, make("small", {}, describeChange(change))))),
+		make("ol", { className: "changes" }, ...account.history.toReversed().map((/** @type {Message} */ change) => make("li", {}, make("small", {}, describeChange(change, tools.staff))))),
 		make("menu", {}, ...restrictionButtons(tools, account))];
 }

@@ -11,7 +11,7 @@ const reloadRounds = 5;
 
 /** @param {import("../router.js").Board} board @returns {import("../router.js").Page} */
 export function page(board) {
-	const { api, store, may } = board, help = desk(api.desk, may);
+	const { store } = board, help = desk(board);
 	return {
 		element: make("div", { className: "narrow" }, pageHeader(words.pages.desk), leftoverImport(board), help.element),
 		async open(query) {

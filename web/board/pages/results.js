@@ -18,7 +18,7 @@ const reloadRounds = 6;
 /** @param {import("../router.js").Board} board @returns {import("../router.js").Page} */
 export function page(board) {
 	const { api, store, may } = board;
-	const winners = may("support", "audit") ? winnersPanel({ call: api.desk, may, openPerson }) : undefined;
+	const winners = may("support", "audit") ? winnersPanel({ call: api.desk, may, store, openPerson }) : undefined;
 	/** In the order of the work. @type {{ element: HTMLElement, render?: () => void }[]} */
 	const cards = [
 		...may("direct") ? [closingCard(board)] : [], ...may("audit", "direct") ? [{ element: reportPanel(board) }] : [],

@@ -6,7 +6,7 @@ import words from "../../words/board/signin.js";
 
 export const allRoles = /** @type {const} */ (["register", "support", "audit", "direct"]), deskRoles = ["register", "support"];
 
-export const labelOf = (/** @type {StaffMember} */ member) => member.label || member.name;
+export const labelOf = (/** @type {StaffMember} */ member) => member.label || accessOf(member);
 
 /** Such as "Help desk". @param {StaffMember} member */
 export function accessOf({ roles, organiser }) {

@@ -34,45 +34,50 @@ func (h *Handler) FindInvitations(ctx context.Context, req *gatewayv1.FindInvita
 	if err := h.catchUp(ctx); err != nil {
 		return nil, err
 	}
-	matches, err := h.findInvitations(ctx, query, req.GetWearer())
+	matches, near, err := h.findInvitations(ctx, query, req.GetWearer())
 	if err != nil {
 		return nil, rpcerr.FromVault(err)
 	}
 	b := gatewayv1.FindInvitationsResponse_builder{Total: uint32(len(matches))}
 	err = h.Barrier.Check(ctx, func(r kv.Reader) error {
-		b.Invitations = nil
-		for _, m := range matches[:min(len(matches), maxMatches)] {
-			found := gatewayv1.Invitation_builder{Id: m.ID.String(), Attendee: invitation.AttendeeOf(m.Invitation), CreatedMs: int64(m.Made), Cancelled: m.Cancelled}
-			if hasJoined(r, m.Invitation) {
-				found.Wearer = m.Wearer.String()
-			}
-			b.Invitations = append(b.Invitations, found.Build())
-		}
+		b.Invitations, b.Near = describeHits(r, matches[:min(len(matches), maxMatches)]), describeHits(r, near)
 		return nil
 	})
 	return b.Build(), err
 }
 
-func (h *Handler) findInvitations(ctx context.Context, query, wearerText string) ([]invitation.Hit, error) {
+func describeHits(r kv.Reader, hits []invitation.Hit) (list []*gatewayv1.Invitation) {
+	for _, m := range hits {
+		found := gatewayv1.Invitation_builder{Id: m.ID.String(), Attendee: invitation.AttendeeOf(m.Invitation), CreatedMs: int64(m.Made), Cancelled: m.Cancelled}
+		if hasJoined(r, m.Invitation) {
+			found.Wearer = m.Wearer.String()
+		}
+		list = append(list, found.Build())
+	}
+	return list
+}
+
+func (h *Handler) findInvitations(ctx context.Context, query, wearerText string) (matches, near []invitation.Hit, err error) {
 	if wearerText != "" {
 		wearer, err := serve.Wearer("wearer", wearerText)
-		if err != nil {
-			return nil, err
+		if err == nil {
+			matches, err = only(invitationstore.Of(h.Vault, wearer))
 		}
-		return only(invitationstore.Of(h.Vault, wearer))
+		return matches, nil, err
 	}
 	var id vault.InvitationID
 	if code, err := access.ParseCode(query); err == nil && codestore.Knows(h.Vault, code) {
 		c, err := codestore.Find(ctx, h.Vault, code)
 		if err != nil {
-			return only(invitationstore.Invitation{}, err)
+			matches, err = only(invitationstore.Invitation{}, err)
+			return matches, nil, err
 		}
 		id = c.Invitation
 	} else if id.UnmarshalText([]byte(query)) != nil {
 		return invitation.Search(h.Vault, query)
 	}
 	if matches, err := only(invitationstore.Get(h.Vault, id)); err != nil || len(matches) > 0 {
-		return matches, err
+		return matches, nil, err
 	}
 	return invitation.Search(h.Vault, query) // a ticket reference can look like an id
 }

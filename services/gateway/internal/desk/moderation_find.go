@@ -25,7 +25,7 @@ const maxQuery = 1024 // bytes
 
 type match struct {
 	wearer fact.WearerID
-	rank   int // exact matches come first
+	rank   invitation.Rank
 	name   string
 }
 
@@ -46,22 +46,31 @@ func (h *Handler) FindAccounts(ctx context.Context, req *gatewayv1.FindAccountsR
 		cards, _ := cardstore.Revisions(h.Vault, 0)
 		candidates = slices.Collect(maps.Keys(cards))
 	}
-	matches, err := h.search(candidates, query)
+	found, err := h.search(candidates, query)
 	if err != nil {
 		return nil, rpcerr.FromVault(err)
 	}
+	matches, near := invitation.SplitNear(found, func(m match) invitation.Rank { return m.rank })
 	b := gatewayv1.FindAccountsResponse_builder{Total: uint32(len(matches))}
-	for _, m := range matches[:min(len(matches), maxListed)] {
+	if b.Accounts, err = h.accounts(matches[:min(len(matches), maxListed)]); err != nil {
+		return nil, err
+	}
+	b.Near, err = h.accounts(near)
+	return b.Build(), err
+}
+
+func (h *Handler) accounts(matches []match) (list []*gatewayv1.Moderation, err error) {
+	for _, m := range matches {
 		account, err := h.account(m.wearer)
 		if err != nil {
 			return nil, err
 		}
-		b.Accounts = append(b.Accounts, account)
+		list = append(list, account)
 	}
-	return b.Build(), nil
+	return list, nil
 }
 
-// search returns the candidates whose public fields match, best first. An empty query matches all of them.
+// search returns the candidates whose public fields match or nearly match, best first. An empty query matches all of them.
 func (h *Handler) search(candidates []fact.WearerID, query string) (matches []match, err error) {
 	compare := invitation.NameMatcher(query)
 	for _, w := range candidates {
@@ -70,12 +79,8 @@ func (h *Handler) search(candidates []fact.WearerID, query string) (matches []ma
 			return nil, err
 		}
 		public := card.InPublic(own)
-		if found, exact := compare(public.GetName(), public.GetOrganisation()); found {
-			m := match{wearer: w, rank: 1, name: invitation.SortName(public.GetName())}
-			if exact && query != "" {
-				m.rank = 0
-			}
-			matches = append(matches, m)
+		if rank := compare(public.GetName(), public.GetOrganisation()); rank != invitation.NoMatch {
+			matches = append(matches, match{wearer: w, rank: rank, name: invitation.SortName(public.GetName())})
 		}
 	}
 	slices.SortFunc(matches, func(a, b match) int {

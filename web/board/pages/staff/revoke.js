@@ -50,7 +50,7 @@ export async function review(board, member) {
 	const codes = may("support") ? await api.call("DeskService/ListRevokedCodes", { token: id }) : undefined;
 	const imported = codes ? codes.importsKept + codes.importsVoided : 0, line = (/** @type {string} */ text) => make("p", {}, text);
 	const result = make("div", { className: "revoked" },
-		...enrolled.length ? [make("h3", {}, words.enrolled), bullets(enrolled.map(one => `${labelOf(one)} (${one.name}) · ${accessOf(one)}`)), line(words.enrolledAdvice)] : [line(words.enrolledNobody)],
+		...enrolled.length ? [make("h3", {}, words.enrolled), bullets(enrolled.map(one => `${labelOf(one)} · ${accessOf(one)}`)), line(words.enrolledAdvice)] : [line(words.enrolledNobody)],
 		linksVoided > 0 && line(words.linksVoided({ n: linksVoided })),
 		...codes ? [
 			...codeList(words.codesUsed({ n: codes.usedTotal }), codes.used), codes.usedTotal > 0 && line(words.usedAdvice),

@@ -7,15 +7,19 @@ import (
 )
 
 // NameMatcher returns a function that compares a name and an organisation with the text, as the search of invitations does. A text that
-// has only punctuation must occur literally. exact reports that the text is one whole field.
-func NameMatcher(text string) func(name, organisation string) (matches, exact bool) {
+// has only punctuation must occur literally. An empty text matches everyone equally.
+func NameMatcher(text string) func(name, organisation string) Rank {
 	q := parseQuery(text)
-	return func(name, organisation string) (matches, exact bool) {
-		if len(q.words) == 0 {
-			return strings.Contains(name, text) || strings.Contains(organisation, text), name == text
+	return func(name, organisation string) Rank {
+		switch {
+		case len(q.words) > 0:
+			return q.rank(gatewayv1.Attendee_builder{Name: name, Organisation: organisation}.Build())
+		case text != "" && name == text:
+			return wholeField
+		case strings.Contains(name, text) || strings.Contains(organisation, text):
+			return partial
 		}
-		r := q.rank(gatewayv1.Attendee_builder{Name: name, Organisation: organisation}.Build())
-		return r != noMatch, r == wholeField
+		return NoMatch
 	}
 }
 

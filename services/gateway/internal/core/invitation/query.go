@@ -10,13 +10,16 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-// rank orders matches, best first.
-type rank int
+// Rank orders matches, best first.
+type Rank int
 
 const (
-	wholeField rank = iota // the query is one whole field
+	wholeField Rank = iota // the query is one whole field
 	partial                // each word of the query occurs in some field
-	noMatch
+	nearest                // the name nearly matches. Its distance is added
+
+	// NoMatch is the rank of details that a search omits.
+	NoMatch = nearest + maxDistance + 1
 )
 
 // plainLetters replaces letters that Unicode does not decompose, and variants that keyboards disagree on. The companion's search of
@@ -54,18 +57,33 @@ func parseQuery(text string) query {
 	return query{words: words, joined: strings.Join(words, "")}
 }
 
-func (q query) rank(a *gatewayv1.Attendee) rank {
-	if a == nil {
-		return noMatch
+func (q query) rank(a *gatewayv1.Attendee) Rank {
+	if a == nil || len(q.words) == 0 {
+		return NoMatch
 	}
-	return q.rankFields(searchFields(a))
+	fields := searchFields(a)
+	if slices.Contains(fields, q.joined) {
+		return wholeField
+	}
+	searched := strings.Join(fields, "\n")
+	if q.matches(searched) {
+		return partial
+	}
+	if distance, near := q.distance(searched); near {
+		return nearest + Rank(distance)
+	}
+	return NoMatch
 }
 
-// searchFields returns the details in the form that is searched. The name is there in both orders, for queries typed without spaces.
+// searchFields returns the details in the form that is searched. The first two fields are the name in both orders, for queries typed without
+// spaces. The last is the name with its spaces, for near matches.
 func searchFields(a *gatewayv1.Attendee) []string {
-	var fields []string
+	fields, spaced := make([]string, 0, 6), ""
 	for _, reading := range readings(a.GetName()) {
 		name := skeletons(reading)
+		if spaced == "" {
+			spaced = strings.Join(name, " ")
+		}
 		fields = append(fields, strings.Join(name, ""))
 		slices.Reverse(name)
 		fields = append(fields, strings.Join(name, ""))
@@ -75,31 +93,15 @@ func searchFields(a *gatewayv1.Attendee) []string {
 			fields = append(fields, strings.Join(skeletons(reading), ""))
 		}
 	}
-	return fields
+	return append(fields, spaced)
 }
 
-// SearchText returns the details in the form that a [Matcher] searches.
+// SearchText returns the details in the form that a [Matcher] and a [NearMatcher] search.
 func SearchText(a *gatewayv1.Attendee) string { return strings.Join(searchFields(a), "\n") }
 
 // Matcher returns a function that reports whether a query matches a [SearchText].
-func Matcher(query string) func(searched string) bool {
-	words := parseQuery(query).words
-	return func(searched string) bool {
-		return len(words) > 0 && !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(searched, word) })
-	}
-}
+func Matcher(query string) func(searched string) bool { return parseQuery(query).matches }
 
-func (q query) rankFields(fields []string) rank {
-	if len(q.words) == 0 {
-		return noMatch
-	}
-	if slices.Contains(fields, q.joined) {
-		return wholeField
-	}
-	for _, word := range q.words {
-		if !slices.ContainsFunc(fields, func(field string) bool { return strings.Contains(field, word) }) {
-			return noMatch
-		}
-	}
-	return partial
+func (q query) matches(searched string) bool {
+	return len(q.words) > 0 && !slices.ContainsFunc(q.words, func(word string) bool { return !strings.Contains(searched, word) })
 }

@@ -15,7 +15,7 @@ func TestRank(t *testing.T) {
 	for _, tt := range []struct {
 		attendee *gatewayv1.Attendee
 		query    string
-		want     rank
+		want     Rank
 	}{
 		{jose, "jose diaz", wholeField},
 		{jose, "Díaz, José", wholeField},
@@ -25,13 +25,13 @@ func TestRank(t *testing.T) {
 		{jose, "José Díaz <j.diaz+conf@example.org>", partial},
 		{jose, "K7Q2M", partial},
 		{jose, "dia orsted", partial},
-		{jose, "jose silva", noMatch},
-		{jose, "...", noMatch},
+		{jose, "jose silva", NoMatch},
+		{jose, "...", NoMatch},
 		{taro, "山田太郎", wholeField},
 		{taro, "太郎　山田", wholeField},
 		{taro, "さくら", wholeField},
 		{taro, "ｻｸ", partial},
-		{nil, "jose", noMatch},
+		{nil, "jose", NoMatch},
 		{named("Rud\u0435 W\u043erd"), "rude word", wholeField},
 		{named("Rude Word"), "rud\u0435", partial},
 		{named("\u0412\u0410D \u039d\u0391\u041c\u0395"), "bad name", wholeField},
@@ -43,7 +43,7 @@ func TestRank(t *testing.T) {
 		{named("Наталья Вершинина"), "наталья ВЕРШИНИНА", wholeField},
 		{named("НАТАЛЬЯ"), "тал", partial},
 		{named("Ив\u0061н"), "иван", wholeField},
-		{named("Иван"), "инна", noMatch},
+		{named("Иван"), "инна", NoMatch},
 		{named("Νίκος Γεωργίου"), "ΝΙΚΟΣ γεωργιου", wholeField},
 		{named("ΝΙΚΟΣ"), "νίκος", wholeField},
 	} {
@@ -72,7 +72,7 @@ func FuzzQuery(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, name string) {
 		q := parseQuery(name)
-		if got := q.rank(gatewayv1.Attendee_builder{Name: name}.Build()); len(q.words) > 0 && got == noMatch {
+		if got := q.rank(gatewayv1.Attendee_builder{Name: name}.Build()); len(q.words) > 0 && got > partial {
 			t.Errorf("%q does not find itself", name)
 		}
 	})

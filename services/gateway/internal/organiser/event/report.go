@@ -11,7 +11,6 @@ import (
 	"pinfold/internal/organiser/report"
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/gate"
-	"pinfold/internal/social/card"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault/invitationstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
@@ -120,7 +119,7 @@ func (h *Handler) finish(fold *report.Fold, withoutNames bool) (*report.Report, 
 		return fold.Report(h.Now(), nil)
 	}
 	return fold.Report(h.Now(), func(w fact.WearerID) (name, organisation string, err error) {
-		shown, err := profile.Shown(h.Vault, w, card.ForWall)
+		shown, err := profile.OnWall(h.Vault, w)
 		return shown.GetName(), shown.GetOrganisation(), err
 	})
 }
