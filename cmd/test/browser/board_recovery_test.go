@@ -132,7 +132,7 @@ func TestBoardRecovery(t *testing.T) {
 	}
 	o.failsCall("MakePairingCode")
 	o.replaces(ana.Pin.ID())
-	o.reads("The gateway cannot be reached")
+	o.reads("The server cannot be reached")
 	if !active(ana.Pin.ID()) {
 		t.Fatal("Replace retired the pin without issuing a code")
 	}

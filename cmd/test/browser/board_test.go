@@ -72,7 +72,7 @@ func TestBoard(t *testing.T) {
 	support := w.OperatorToken(t, "support")
 	o.fills("#token", support)
 	o.reads("desk-1", "All is well")
-	o.opens("Services")
+	o.opens("Live status")
 	o.reads("1 ever formed", "Waiting for the other person")
 	o.checkPage("services")
 	o.opens("Help desk")
@@ -140,5 +140,5 @@ func TestBoard(t *testing.T) {
 		t.Errorf("after a successful search, the field still reports %q", got)
 	}
 	w.Stop()
-	o.reads("The gateway has not answered since")
+	o.reads("The server has not answered since")
 }

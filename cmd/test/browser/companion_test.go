@@ -111,6 +111,12 @@ func (v visitor) picture(name string) {
 	if *shots == "" {
 		return
 	}
+	before := evaluate[[]int64](v.window, `[innerWidth, innerHeight]`)
+	defer func() {
+		if err := chromedp.Do(v.ctx, chromedp.EmulateViewport(before[0], before[1])); err != nil {
+			v.Error(err)
+		}
+	}()
 	for size, width := range map[string]int64{"phone": 390, "laptop": 1280} {
 		for _, light := range []string{"light", "dark"} {
 			scheme := emulation.SetEmulatedMediaParams{Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: light}}}
