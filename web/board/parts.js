@@ -49,9 +49,6 @@ export const more = (label, ...content) => make("details", { className: "more" }
 /** Technical text in English, such as a server's error, folded away for the volunteer. @param {...string} lines */
 export const technical = (...lines) => more(words.technical, ...lines.map(line => make("p", { lang: "en", className: "technical" }, line)));
 
-/** A warning from the gateway, which writes English, with the controls that resolve it. @param {{ text: string }} notice @param {...Child} controls */
-export const noticeCallout = ({ text }, ...controls) => callout("warning", make("p", { lang: "en" }, text), controls.some(Boolean) && actions(...controls));
-
 /** A progress bar with a label, which is hidden while nothing is running. */
 export function progress() {
 	const bar = make("progress"), label = make("span", { role: "status" }), element = make("div", { className: "working", hidden: true }, bar, label);

@@ -1,4 +1,4 @@
-/** Two functions that Safari lacks before 17.4. */
+/** Functions that Safari lacks before 17.4. */
 
 Promise.withResolvers ??= () => {
 	const parts = /** @type {any} */ ({});
@@ -14,5 +14,8 @@ AbortSignal.any ??= signals => {
 	}
 	return any.signal;
 };
+
+// Workers have no elements. The options are not supported.
+if (globalThis.Element) Element.prototype.checkVisibility ??= /** @this {Element} */ function () { return this.getClientRects().length > 0; };
 
 export {};

@@ -4,6 +4,8 @@ import (
 	"archive/zip"
 	"fmt"
 	"io"
+
+	"pinfold/internal/input/text"
 )
 
 // A workbook may expand in proportion to its size, and to the largest file that the caller accepts.
@@ -43,7 +45,7 @@ func (b *budget) fits(what string, limit uint64, parts ...*zip.File) error {
 		return tooLarge(what, limit>>20, " MiB of uncompressed")
 	}
 	if total > max(smallBytes, maxExpansion*b.size) {
-		return fmt.Errorf("the workbook expands to more than %d times its size: save the sheet as CSV", maxExpansion)
+		return text.Because("too_large", fmt.Errorf("the workbook expands to more than %d times its size: save the sheet as CSV", maxExpansion))
 	}
 	return nil
 }
@@ -51,8 +53,8 @@ func (b *budget) fits(what string, limit uint64, parts ...*zip.File) error {
 // addText counts the text of a row. The size of the parts does not bound it, because any number of cells can refer to one shared string.
 func (b *budget) addText(n uint64) error {
 	if limit := max(smallBytes, min(textFactor*b.maxBytes, maxExpansion*b.size)); b.text+n > limit {
-		return fmt.Errorf("the workbook's cells have more than %d MiB of text: delete the long texts, and the columns and sheets that are not needed",
-			limit>>20)
+		return text.Because("too_large", fmt.Errorf("the workbook's cells have more than %d MiB of text: delete the long texts, and the columns and sheets that are not needed",
+			limit>>20))
 	}
 	b.text += n
 	return nil

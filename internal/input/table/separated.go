@@ -2,7 +2,6 @@ package table
 
 import (
 	"errors"
-	"fmt"
 	"regexp"
 	"strings"
 
@@ -55,7 +54,7 @@ func (p splitter) rows(yield func(Row) bool) error {
 			err = errRow
 		}
 		if err != nil {
-			return fmt.Errorf("line %d: %w", p.line, err)
+			return text.AtLine(p.line, err)
 		}
 		if width = len(cells); !yield(Row{Line: line, Cells: cells}) {
 			break
@@ -102,7 +101,7 @@ func (p *splitter) cell() (string, error) {
 		}
 		// Quotes that close before the separator are part of the value, as in `"Bob" Smith`.
 		if length < 0 || length >= len(start)-1 {
-			return "", errors.New(`a quoted value does not end properly: add the closing quote, and write "" for a quote inside it`)
+			return "", text.Because("quote", errors.New(`a quoted value does not end properly: add the closing quote, and write "" for a quote inside it`))
 		}
 	}
 	p.rest = p.rest[end:]

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"unicode"
 
+	"pinfold/internal/input/text"
 	"pinfold/internal/platform/file"
 )
 
@@ -41,9 +42,9 @@ const (
 )
 
 var (
-	errFormat  = errors.New("this file format is not supported: save the table as CSV or xlsx")
-	errColumns = fmt.Errorf("more than %d columns: delete the columns that are not needed", MaxColumns)
-	errRow     = fmt.Errorf("a row is larger than %d MiB: delete its long texts", maxRowBytes>>20)
+	errFormat  = text.Because("format", errors.New("this file format is not supported: save the table as CSV or xlsx"))
+	errColumns = text.Because("too_large", fmt.Errorf("more than %d columns: delete the columns that are not needed", MaxColumns))
+	errRow     = text.Because("too_large", fmt.Errorf("a row is larger than %d MiB: delete its long texts", maxRowBytes>>20))
 )
 
 // Row is one row of a table.
@@ -112,6 +113,8 @@ type Table struct {
 	Sheet  string // the name of the chosen sheet, or "" for a text file
 	// Others are the other visible sheets of a workbook, unless the options named one.
 	Others []*Table
+	// Sheets has the names of all visible sheets of a workbook.
+	Sheets []string
 
 	source  source
 	maxRows int
@@ -120,6 +123,7 @@ type Table struct {
 // A source is one way to read a file: with one separator, or from one sheet. Each call starts at the first row.
 type source struct {
 	sheet    string
+	sheets   []string // the workbook's visible sheets
 	comments bool
 	stop     func() error
 	tooLong  bool // the sheet is known to exceed the row limit
@@ -158,11 +162,11 @@ func Parse(data []byte, opts Options) (*Table, error) {
 	maxRows := opts.MaxRows
 	switch {
 	case len(data) > opts.MaxBytes:
-		err = fmt.Errorf("the file is larger than %d MiB: split it", opts.MaxBytes>>20)
+		err = text.Because("too_large", fmt.Errorf("the file is larger than %d MiB: split it", opts.MaxBytes>>20))
 	case bytes.HasPrefix(data, []byte(zipMark)):
 		sources, err = sheets(data, opts)
 	case bytes.HasPrefix(data, []byte(oldOfficeMark)):
-		err = errors.New("this is an old .xls workbook or has a password: save it as CSV or xlsx, without a password")
+		err = text.Because("old_workbook", errors.New("this is an old .xls workbook or has a password: save it as CSV or xlsx, without a password"))
 	case textExceeds(bytes.NewReader(data), maxRows, opts.Comments):
 		err = tooManyRows(maxRows)
 	default:
@@ -269,7 +273,7 @@ func (s source) first() ([]Row, error) {
 // sample looks for the header in a source, and ranks the source. Ranks are compared element by element.
 func sample(s source, opts Options) (*Table, []int) {
 	rows, err := s.first()
-	t, rating := &Table{Sheet: s.sheet, source: s}, 0
+	t, rating := &Table{Sheet: s.sheet, Sheets: s.sheets, source: s}, 0
 	for i := 0; opts.Header != nil && i < len(rows) && s.stop() == nil; i++ {
 		if size(rows[i].Cells) > maxHeaderBytes {
 			continue

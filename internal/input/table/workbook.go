@@ -13,6 +13,8 @@ import (
 	"github.com/klauspost/compress/flate"
 	"github.com/xuri/excelize/v2"
 	"golang.org/x/net/html/charset"
+
+	"pinfold/internal/input/text"
 )
 
 // The limits of a workbook, besides those of its budget.
@@ -75,11 +77,14 @@ func sheets(data []byte, opts Options) ([]source, error) {
 		}
 	}
 	var sources []source
-	var names []string
+	var names, shown []string
 	var chosen []*zip.File
 	for _, sheet := range listed {
 		names = append(names, sheet.Name)
 		visible := sheet.State == "" || sheet.State == "visible"
+		if visible && found.sheets[sheet.ID] != nil {
+			shown = append(shown, sheet.Name)
+		}
 		if part := found.sheets[sheet.ID]; part != nil && (name == "" && visible || strings.EqualFold(name, sheet.Name)) {
 			chosen = append(chosen, part)
 			sources = append(sources, source{sheet: sheet.Name, rows: (&sheetReader{workbook: w, part: part}).rows})
@@ -87,9 +92,12 @@ func sheets(data []byte, opts Options) ([]source, error) {
 	}
 	switch {
 	case len(sources) == 0 && name != "":
-		return nil, fmt.Errorf("the workbook has no sheet %q: choose one of %q", name, names)
+		return nil, text.Because("sheet", fmt.Errorf("the workbook has no sheet %q: choose one of %q", name, names))
 	case len(sources) == 0 || slices.Contains(names, ""):
 		return nil, corrupt(errors.New("no visible sheet with a name"))
+	}
+	for i := range sources {
+		sources[i].sheets = shown
 	}
 	if err := w.sheetsFit(chosen...); err != nil {
 		return nil, err
@@ -163,12 +171,12 @@ func (w *workbook) decode(part *zip.File, into any) error {
 }
 
 func tooLarge(what string, limit uint64, unit string) error {
-	return fmt.Errorf("the workbook has more than %d%s %s: save the sheet as CSV", limit, unit, what)
+	return text.Because("too_large", fmt.Errorf("the workbook has more than %d%s %s: save the sheet as CSV", limit, unit, what))
 }
 
 func corrupt(err error) error {
 	if errors.Is(err, io.EOF) {
 		err = io.ErrUnexpectedEOF
 	}
-	return fmt.Errorf("the workbook is corrupt or truncated (%w): export it again, or save it as CSV", err)
+	return text.Because("corrupt", fmt.Errorf("the workbook is corrupt or truncated (%w): export it again, or save it as CSV", err))
 }

@@ -2,7 +2,7 @@ package text
 
 import (
 	"bytes"
-	"fmt"
+	"errors"
 	"strings"
 	"unicode/utf8"
 
@@ -30,7 +30,7 @@ func decodeLegacy(data []byte) (string, error) {
 		}
 	}
 	line := 1 + strings.Count(unixLines(string(data[:firstInvalid])), "\n")
-	return "", fmt.Errorf(`line %d: unknown or mixed text encoding: save the file as UTF-8 ("CSV UTF-8" in Excel)`, line)
+	return "", AtLine(line, Because("encoding", errors.New(`unknown or mixed text encoding: save the file as UTF-8 ("CSV UTF-8" in Excel)`)))
 }
 
 // surveyUTF8 returns the offset of the first invalid byte, and whether the data is UTF-8 with some bytes of another encoding in it.

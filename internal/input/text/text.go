@@ -58,7 +58,7 @@ func unixLines(s string) string {
 func toUTF8(data []byte) (string, error) {
 	if order, ok := utf16Order(data); ok {
 		if len(data)%2 != 0 {
-			return "", errors.New("the UTF-16 text is truncated: save the file again as UTF-8")
+			return "", Because("corrupt", errors.New("the UTF-16 text is truncated: save the file again as UTF-8"))
 		}
 		decoded, err := unicode.UTF16(order, unicode.IgnoreBOM).NewDecoder().Bytes(data)
 		return string(decoded), err

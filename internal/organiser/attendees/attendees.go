@@ -59,6 +59,20 @@ type Attendee struct {
 type Skipped struct {
 	Line   int    `json:"line"`
 	Reason string `json:"reason"`
+	// The board words the reason from the other fields. Code is its kind, and Earlier is the line that the row repeats or belongs to.
+	Code    string `json:"-"`
+	Earlier int    `json:"-"`
+	// Column, Header and Value describe the cell that decided, if one did.
+	Column int    `json:"-"`
+	Header string `json:"-"`
+	Value  string `json:"-"`
+}
+
+// Proto returns the gateway's form of the row.
+func (s Skipped) Proto() *gatewayv1.SkippedRow {
+	return gatewayv1.SkippedRow_builder{
+		Line: uint32(s.Line), Reason: s.Reason, Code: s.Code, EarlierLine: uint32(s.Earlier), Column: uint32(s.Column), Header: s.Header, Value: s.Value,
+	}.Build()
 }
 
 // List is an attendee list.
@@ -77,4 +91,8 @@ type List struct {
 	Unused []UnusedColumn
 	// Choices are the choices that were applied, in the form to remember for the list's next import.
 	Choices Choices
+	// Exported is set for guests.csv. Its rows lack the identities that their guests were invited with.
+	Exported bool
+	// Sample has the file's first rows.
+	Sample Sample
 }

@@ -9,12 +9,16 @@ import (
 	"strings"
 	"unicode"
 
+	"pinfold/internal/input/table"
+	"pinfold/internal/input/text"
 	"pinfold/internal/organiser/notice"
 )
 
 // builder collects the rows of one table into a List.
 type builder struct {
-	layout layout
+	*plan
+	answers answers
+	items   orderRows
 	// Until finish, a ticket's Alias is the same for all rows with one order, name and email, and its Identity is empty unless it has an id.
 	coming, cancelled []Attendee
 	skipped           []Skipped
@@ -39,7 +43,14 @@ func purchaseOf(a Attendee, product string) purchase {
 	return purchase{a.Alias, a.Identity, a.Ticket, product}
 }
 
-func (b *builder) skip(line int, reason string) { b.skipped = append(b.skipped, Skipped{line, reason}) }
+func (b *builder) skip(line int, code, reason string) {
+	b.skipped = append(b.skipped, Skipped{Line: line, Code: code, Reason: reason})
+}
+
+// skipAfter skips a row because of an earlier one, whose line ends the reason.
+func (b *builder) skipAfter(line, earlier int, code, reason string) {
+	b.skipped = append(b.skipped, Skipped{Line: line, Earlier: earlier, Code: code, Reason: fmt.Sprint(reason, " line ", earlier)})
+}
 
 var totalRow = regexp.MustCompile(`(?i)^((grand |sub)?totals?|sum|summe|gesamt|合計)[\s:\d]*$`)
 
@@ -47,32 +58,44 @@ var totalRow = regexp.MustCompile(`(?i)^((grand |sub)?totals?|sum|summe|gesamt|�
 func isWritten(r rune) bool { return unicode.In(r, unicode.Letter, unicode.Number, unicode.So) }
 
 // add reads one row.
-func (b *builder) add(line int, cells []string) error {
-	r := row{b.layout, cells}
+func (b *builder) add(source table.Row) error {
+	line, r := source.Line, b.items.complete(row{b.layout, source.Cells})
 	who := r.person()
 	name, email := who.name, who.email
 	order, orderErr := reference(r.value(Ticket))
-	id, idErr := reference(cmp.Or(r.value(position), r.value(ID)))
+	id, idErr := reference(r.id())
 	if number := r.value(Ticket, attendee); b.orders != nil && number != "" {
 		b.orders[number] = true
 	}
 	switch {
-	case email == "" && slices.ContainsFunc([]string{name, order, id, clean(cells[0])}, totalRow.MatchString):
-		b.skip(line, "a row of totals")
+	case b.joinedUnlisted(r):
+		b.skip(line, "joined", "has joined, and is on no list")
+		return nil
+	case source.Hidden && b.answers.skips("hidden_rows"):
+		b.skip(line, "hidden", "hidden in the sheet")
+		return nil
+	case email == "" && slices.ContainsFunc([]string{name, order, id, clean(r.cells[0])}, totalRow.MatchString):
+		b.skip(line, "totals", "a row of totals")
 		return nil
 	case !strings.ContainsFunc(name, isWritten) && email == "" && (order == "" || id == ""): // a ticket sold at a box office has only its numbers
-		b.skip(line, "no name or email address")
+		b.skip(line, "nobody", "no name or email address")
 		return nil
 	case r.value(addOn) != "":
-		b.skip(line, "an add-on to another ticket")
+		b.skip(line, "add_on", "an add-on to another ticket")
 		return nil
 	case orderErr != nil || idErr != nil:
-		return fmt.Errorf("line %d: %w", line, cmp.Or(orderErr, idErr))
+		return text.AtLine(line, text.Because("rounded", cmp.Or(orderErr, idErr)))
 	}
 
+	known := who
+	if b.identityLayout != nil {
+		known = row{b.identityLayout, source.Cells}.person()
+	}
 	a := Attendee{
-		Line: line, Alias: identity("person", referenceKey(order), Fold(name), Fold(email)),
-		Details: Details{Name: shorten(name), Organisation: shorten(r.value(Organisation)), Email: email, Ticket: b.ticketLabel(r, order, id)},
+		Line: line, Alias: identity("person", referenceKey(order), Fold(known.name), Fold(known.email)),
+		Details: Details{
+			Name: shorten(withoutLinks(name)), Organisation: shorten(withoutLinks(r.value(Organisation))), Email: email, Ticket: r.ticketLabel(order, id),
+		},
 	}
 	if id != "" {
 		a.Identity = identity("ticket", referenceKey(order), referenceKey(id))
@@ -81,13 +104,13 @@ func (b *builder) add(line int, cells []string) error {
 	if b.product != nil {
 		bought = r.cell(*b.product)
 	}
-	reason := b.skips.reason(cells)
-	if reason == "" {
-		reason = b.statuses.cancellation(line, r)
+	why := b.skips.reason(r.cells)
+	if why.Code == "" {
+		why = b.statuses.cancellation(line, r)
 	}
-	if b.census.add(line, cells, reason == ""); reason != "" {
-		b.skip(line, reason)
-		b.cancelled = append(b.cancelled, a)
+	if b.census.add(line, r.cells, why.Code == ""); why.Code != "" {
+		why.Line = line
+		b.skipped, b.cancelled = append(b.skipped, why), append(b.cancelled, a)
 		b.givenUp[purchaseOf(a, bought)] = true
 		return nil
 	}
@@ -97,21 +120,6 @@ func (b *builder) add(line int, cells []string) error {
 	}
 	b.coming, b.bought = append(b.coming, a), append(b.bought, bought)
 	return nil
-}
-
-// ticketLabel returns the reference by which the desk finds a ticket.
-func (b *builder) ticketLabel(r row, order, id string) string {
-	isHidden := func(c Column) bool { return c.hidden }
-	if slices.ContainsFunc(b.layout[Ticket], isHidden) {
-		order = ""
-	}
-	if slices.ContainsFunc(b.layout[ID], isHidden) {
-		id = ""
-	}
-	if order != "" && id != "" {
-		return shorten(order + "-" + id)
-	}
-	return shorten(cmp.Or(order, id, r.value(booking)))
 }
 
 var (
@@ -138,9 +146,40 @@ func (b *builder) dropExtras() {
 	b.coming = slices.DeleteFunc(b.coming, func(a Attendee) bool {
 		drop := b.extras[a.Line] && tickets[a.Alias] != 0
 		if drop {
-			b.skip(a.Line, fmt.Sprintf("an add-on to the ticket on line %d", tickets[a.Alias]))
+			b.skipAfter(a.Line, tickets[a.Alias], "add_on", "an add-on to the ticket on")
 		}
 		return drop
+	})
+}
+
+// settleContradictions finds the people who are coming in one row and not in another, and skips them if that was the answer.
+func (b *builder) settleContradictions() {
+	coming := b.coming[:0]
+	for i, a := range b.coming {
+		if !b.extras[a.Line] && b.givenUp[purchaseOf(a, b.bought[i])] {
+			if b.answers.skips("also_cancelled") {
+				b.skip(a.Line, "also_cancelled", "not coming according to another row")
+				continue
+			}
+			b.doubts.alsoCancelled.add(a.Line)
+		}
+		coming = append(coming, a)
+	}
+	b.coming = coming
+}
+
+// dropRepeats keeps the first row of each person.
+func (b *builder) dropRepeats(list []Attendee) []Attendee {
+	lines := map[[2]string]int{}
+	return slices.DeleteFunc(list, func(a Attendee) bool {
+		key := [2]string{Fold(a.Name), cmp.Or(Fold(a.Email), a.Ticket)}
+		first, seen := lines[key]
+		if seen {
+			b.skipAfter(a.Line, first, "repeat", "the same person as")
+		} else if key[1] != "" { // a name alone may be a namesake's
+			lines[key] = a.Line
+		}
+		return seen
 	})
 }
 
@@ -150,11 +189,7 @@ const sharedTicket = "shared_ticket"
 // finish gives every ticket its identity. Rows that look the same are numbered, the cancelled ones last, so that neither the order of the
 // rows nor a cancellation makes a newcomer.
 func (b *builder) finish() (*List, error) {
-	for i, a := range b.coming {
-		if !b.extras[a.Line] && b.givenUp[purchaseOf(a, b.bought[i])] {
-			b.doubts.alsoCancelled.add(a.Line)
-		}
-	}
+	b.settleContradictions()
 	b.dropExtras()
 	list := &List{Columns: b.layout.columns(), Attendees: b.coming[:0]}
 	type ticket struct {
@@ -178,11 +213,12 @@ func (b *builder) finish() (*List, error) {
 		case !repeated:
 			list.Attendees = append(list.Attendees, identify(a))
 		case earlier.person == a.Alias:
-			b.skip(a.Line, fmt.Sprintf("the same ticket as line %d", earlier.line))
+			b.skipAfter(a.Line, earlier.line, "repeat", "the same ticket as")
 		default:
 			return nil, notice.Notice{
 				Code: sharedTicket, Line: a.Line, Fixes: []notice.Fix{columnFix("To ignore the ticket ids", "id=")},
-				Text: fmt.Sprintf("line %d: ticket %.80q belongs to someone else on line %d: correct the list", a.Line, a.Ticket, earlier.line),
+				Values: map[string]string{"earlier": strconv.Itoa(earlier.line)},
+				Text:   fmt.Sprintf("line %d: ticket %.80q belongs to someone else on line %d: correct the list", a.Line, a.Ticket, earlier.line),
 			}
 		}
 	}
@@ -190,6 +226,9 @@ func (b *builder) finish() (*List, error) {
 		if _, repeated := tickets[a.Identity]; !repeated {
 			list.Cancelled = append(list.Cancelled, identify(a))
 		}
+	}
+	if b.answers.skips("repeated_person") {
+		list.Attendees = b.dropRepeats(list.Attendees)
 	}
 	list.Skipped = b.skipped
 	slices.SortFunc(list.Skipped, func(x, y Skipped) int { return x.Line - y.Line })

@@ -13,15 +13,17 @@ const (
 	mostValueLength = 80 // in characters
 )
 
-// A census counts the values in the columns that are not read. It sees every row that is a ticket, and its size does not depend on their number.
+// A census counts the values in the columns that are not read, and in the status columns. It sees every row that is a ticket, and its size
+// does not depend on their number.
 type census struct {
 	labels        []string
-	columns       []*columnCensus // by index; nil for a column that is read
+	columns       []*columnCensus // by index; nil for a column that is not counted
 	rows, invited int
 }
 
 type columnCensus struct {
 	secret  bool
+	status  bool
 	varied  bool // it cannot be a status, so its values are no longer counted
 	samples []string
 	values  []*valueCount // without the empty value
@@ -46,7 +48,9 @@ func newCensus(p *plan) *census {
 		for len(c.columns) < used.Number {
 			c.columns = append(c.columns, &columnCensus{})
 		}
-		c.columns[used.Number-1] = nil
+		if c.columns[used.Number-1] = nil; p.layout.uses(used.Number, statusFields...) {
+			c.columns[used.Number-1] = &columnCensus{status: true}
+		}
 	}
 	return c
 }
@@ -108,26 +112,41 @@ func abbreviate(text string) string {
 	return string([]rune(text)[:mostValueLength-1]) + "…"
 }
 
-// unused returns the columns that have a label or a value, with their most frequent values first.
+// unused returns the columns that have a label or a value.
 func (c *census) unused() (all []UnusedColumn) {
 	for i, column := range c.columns {
 		u := UnusedColumn{Number: i + 1}
 		if i < len(c.labels) {
 			u.Header = strings.Clone(shorten(c.labels[i]))
 		}
-		if column == nil || u.Header == "" && !column.secret && !column.varied && len(column.values) == 0 {
+		if column == nil || column.status || u.Header == "" && !column.secret && !column.varied && len(column.values) == 0 {
 			continue
 		}
-		u.Samples = column.samples
-		empty := c.rows
-		for _, v := range column.values {
-			u.Values, empty = append(u.Values, ColumnValue{v.text, v.rows}), empty-v.rows
-		}
-		if len(u.Values) > 0 && empty > 0 {
-			u.Values = append(u.Values, ColumnValue{Rows: empty})
-		}
-		slices.SortStableFunc(u.Values, func(a, b ColumnValue) int { return b.Rows - a.Rows })
+		u.Samples, u.Values = column.samples, column.distinct(c.rows)
 		all = append(all, u)
 	}
 	return all
+}
+
+// statuses returns the values of the status columns, by number.
+func (c *census) statuses() map[int][]ColumnValue {
+	all := map[int][]ColumnValue{}
+	for i, column := range c.columns {
+		if column != nil && column.status {
+			all[i+1] = column.distinct(c.rows)
+		}
+	}
+	return all
+}
+
+// distinct returns the values of a column with this many rows, the most frequent first.
+func (c *columnCensus) distinct(rows int) (values []ColumnValue) {
+	for _, v := range c.values {
+		values, rows = append(values, ColumnValue{v.text, v.rows}), rows-v.rows
+	}
+	if len(values) > 0 && rows > 0 {
+		values = append(values, ColumnValue{Rows: rows})
+	}
+	slices.SortStableFunc(values, func(a, b ColumnValue) int { return b.Rows - a.Rows })
+	return values
 }

@@ -70,6 +70,7 @@ type Column struct {
 	spare    bool // the buyer's detail, for a row that has nothing about the attendee
 	isStatus bool // its header has the word "status"
 	hidden   bool // its values are barcodes
+	exported bool // it is a column of guests.csv
 }
 
 // layout has the columns of each field. A row's value comes from the first column that has one.

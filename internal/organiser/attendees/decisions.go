@@ -21,6 +21,7 @@ type decisions struct {
 	columns  Overrides
 	statuses Statuses
 	skips    skipRules
+	answers  answers
 	unfit    Choices // remembered, and not replaced, but not applied to this file
 	notices  []notice.Notice
 }
@@ -71,6 +72,7 @@ const noSuchColumn = "this file has no such column that may be read"
 func (d *decisions) notApplied(choice, why string, fixes ...notice.Fix) {
 	d.notices = append(d.notices, notice.Notice{
 		Code: "choice_not_applied", Text: fmt.Sprintf("The earlier choice %.100q was not applied, because %s.", choice, why), Fixes: fixes,
+		Values: map[string]string{"choice": choice},
 	})
 }
 
@@ -189,6 +191,7 @@ func (d *decisions) remember(t *table.Table, p *plan) Choices {
 			keep(&c.Skip, skipChoice(p.labels, rule.column.Number, rule.value))
 		}
 	}
+	keep(&c.Answer, d.answers.choices()...)
 	keep(&c.Column, d.unfit.Column...)
 	keep(&c.Skip, d.unfit.Skip...)
 	if len(dropped) > 0 {

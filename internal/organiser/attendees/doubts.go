@@ -29,6 +29,7 @@ type suspect struct {
 	*profile
 	tally
 	word    string
+	cell    string // the first with such a word
 	absence bool   // its header makes "yes" a cancellation
 	instead Column // where the first of these rows got its address
 }
@@ -95,7 +96,7 @@ func (d *doubts) check(line int, r row, who person) {
 			}
 			if word != "" {
 				s.add(line)
-				s.word = cmp.Or(s.word, word)
+				s.word, s.cell = cmp.Or(s.word, word), cmp.Or(s.cell, clean(cell))
 			}
 		}
 	}
@@ -110,8 +111,8 @@ func (d *doubts) addressNotices(l layout, list []Attendee) []notice.Notice {
 	}
 	shared, repeated := sharedAddresses(list)
 	notices := slices.Concat(
-		d.buyersAddress.notices("buyers_address", 0, "Rows whose address may be the buyer's or another person's",
-			"Whoever gets the mail can join as the attendee. Add the attendees' own addresses to the list.", leaveOut),
+		askingEach(d.buyersAddress.notices("buyers_address", 0, "Rows whose address may be the buyer's or another person's",
+			"Whoever gets the mail can join as the attendee. Add the attendees' own addresses to the list.", leaveOut), leaveOut),
 		shared.notices("shared_address", 0, "Rows with the address of an earlier row, but another name",
 			"Whoever gets the mail can join as each of these people. Add their own addresses to the list.",
 			columnFix("To choose another column", "email=HEADER")))
@@ -122,7 +123,7 @@ func (d *doubts) addressNotices(l layout, list []Attendee) []notice.Notice {
 			n := columnNotice("no_addresses", s.number, fmt.Sprintf("Nobody gets an address, because it is unclear whose addresses are in %v.", s.profile),
 				columnFix("If they are the attendees'", s.as(Email)), columnFix("If not", confirm...))
 			n.Count, n.Line = s.rows, s.firstLine
-			notices = append(notices, n)
+			notices = append(notices, asking(n, n.Fixes[0]))
 		default:
 			notices = append(notices, d.otherAddress(l, s)...)
 		}
@@ -130,8 +131,9 @@ func (d *doubts) addressNotices(l layout, list []Attendee) []notice.Notice {
 	return slices.Concat(notices,
 		d.severalAddresses.notices("several_addresses", 0, "Rows with several addresses in one cell",
 			"Each gets one invitation, to the first address. Give every attendee a row with their own address."),
-		repeated.notices("repeated_person", 0, "Rows that repeat an earlier row's person",
-			"Each gets another invitation. If they are add-ons or duplicates, and not tickets for other people, remove them from the list."))
+		askingEach(repeated.notices("repeated_person", 0, "Rows that repeat an earlier row's person",
+			"Each gets another invitation. If they are add-ons or duplicates, and not tickets for other people, remove them from the list."),
+			skipAll("repeated_person")))
 }
 
 // otherAddress warns of a column of addresses, and names the column that supplied the addresses in its place.
@@ -141,8 +143,9 @@ func (d *doubts) otherAddress(l layout, s *suspect) []notice.Notice {
 	if d.severalSuppliers {
 		advice += " Some rows get their address from another column, which either choice ignores: copy those addresses over first."
 	}
-	return s.notices("other_address", s.number, fmt.Sprintf("Rows with another address in %v, which is not used", s.profile), advice,
-		columnFix("To confirm", used.as(Email)), columnFix("To change it", s.as(Email)))
+	n := s.notices("other_address", s.number, fmt.Sprintf("Rows with another address in %v, which is not used", s.profile), advice,
+		columnFix("To confirm", used.as(Email)), columnFix("To change it", s.as(Email)))[0]
+	return []notice.Notice{asking(naming(n, "used", cmp.Or(used.header, strconv.Itoa(used.number))), n.Fixes[1])}
 }
 
 // sharedAddresses counts the rows that have the address of an earlier row: with another name, and with the same name.
@@ -171,9 +174,13 @@ func (d *doubts) statusNotices(l layout, c *census, skips skipRules) []notice.No
 	confirm := columnFix("If the column does not matter", d.confirmStatus(l))
 	for _, s := range d.noteColumns {
 		if s.rows > 0 {
-			words = append(words, s.notices("cancellation_word", s.number,
+			n := s.notices("cancellation_word", s.number,
 				fmt.Sprintf("Rows that are invited although %v has a word such as %q", s.profile, s.word),
-				"Remove the word if they are coming.", columnFix("If it is their status", s.as(Status)), confirm)...)
+				"Remove the word if they are coming.", columnFix("If it is their status", s.as(Status)), confirm)[0]
+			if column := c.columns[s.number-1]; (column == nil || !column.secret) && !looksSecret(s.cell) && abbreviate(s.cell) == s.cell {
+				n = asking(n, skipFix("To skip these rows", skipChoice(c.labels, s.number, s.cell)))
+			}
+			words = append(words, naming(n, "value", s.word))
 		} else if len(questions) < mostQuestions && !skips.matched(s.number) {
 			questions = append(questions, c.question(s.profile, l, confirm)...)
 		}
@@ -183,10 +190,10 @@ func (d *doubts) statusNotices(l layout, c *census, skips skipRules) []notice.No
 
 func (d *doubts) otherNotices() []notice.Notice {
 	return slices.Concat(
-		d.alsoCancelled.notices("also_cancelled", 0, "Rows whose person is not coming according to another row",
-			"They are invited. Remove the row that is out of date."),
-		d.hidden.notices("hidden_rows", 0, "Rows that are hidden in the sheet, for example by a filter",
-			"They are invited. Delete them to leave them out, or show them to confirm."),
+		askingEach(d.alsoCancelled.notices("also_cancelled", 0, "Rows whose person is not coming according to another row",
+			"They are invited. Remove the row that is out of date."), skipAll("also_cancelled")),
+		askingEach(d.hidden.notices("hidden_rows", 0, "Rows that are hidden in the sheet, for example by a filter",
+			"They are invited. Delete them to leave them out, or show them to confirm."), skipAll("hidden_rows")),
 		d.severalTickets.notices("several_tickets", 0, "Rows for more than one ticket",
 			"Each row gets one invitation. To invite every ticket holder, export one row per attendee."),
 		d.undeliverable.notices("undeliverable_address", 0, "Rows with an address that cannot receive mail, such as ana@gmail without .com",
@@ -230,15 +237,40 @@ func unusedNames(s survey, l layout, rows [][]string) []notice.Notice {
 		switch {
 		case !p.mostly(other), !p.mayBeNames() && !spelled && (!p.topics.any(aboutName) || p.filled == 1):
 		case halves && !missing && (p.field != "" || spelled):
-			return []notice.Notice{columnNotice("partial_names", p.number, fmt.Sprintf("The names have only one word, and %v may have the rest.", p),
-				columnFix("To join two columns", "first-name=HEADER", "last-name=HEADER"), columnFix("To confirm the names", s.confirmNames(l)...))}
+			n := columnNotice("partial_names", p.number, fmt.Sprintf("The names have only one word, and %v may have the rest.", p),
+				columnFix("To join two columns", "first-name=HEADER", "last-name=HEADER"), columnFix("To confirm the names", s.confirmNames(l)...))
+			return []notice.Notice{asking(n, s.completingNames(l, p))}
 		case missing && (p.field != "" || spelled || varied && (!p.mostValues(isOneWord) || p.header == "")),
 			p.field == Name && p.sure && p.owner <= best && !p.topics.any(aboutAlias):
-			return []notice.Notice{columnNotice("possible_names", p.number, fmt.Sprintf("The attendees' names may be in %v, which is not used.", p),
-				columnFix("If so", p.as(Name)), columnFix("If not", s.confirmNames(l)...))}
+			n := columnNotice("possible_names", p.number, fmt.Sprintf("The attendees' names may be in %v, which is not used.", p),
+				columnFix("If so", p.as(Name)), columnFix("If not", s.confirmNames(l)...))
+			return []notice.Notice{asking(n, s.usingNames(p))}
 		}
 	}
 	return nil
+}
+
+// usingNames is the answer that reads the names from a column. If that has half of each name, it adds the column with the other half.
+func (s survey) usingNames(p *profile) notice.Fix {
+	for _, other := range s {
+		if (p.field == FirstName || p.field == LastName) && other.topics == p.topics^(aboutFirst|aboutLast) && other.mayBeNames() {
+			return columnFix("To use these names", p.as(p.field), other.as(other.field))
+		}
+	}
+	return columnFix("To use these names", p.as(Name))
+}
+
+// completingNames is the answer that joins a column with the one-word names of the layout.
+func (s survey) completingNames(l layout, p *profile) notice.Fix {
+	i := slices.IndexFunc(nameFields, func(f Field) bool { return l.has(f) })
+	if i < 0 || !p.mostValues(isOneWord) && p.field != FirstName && p.field != LastName {
+		return s.usingNames(p)
+	}
+	first, last := s[min(s.preferred(l, nameFields[i]).Number, len(s))-1], p
+	if p.field == FirstName || nameFields[i] == LastName {
+		first, last = last, first
+	}
+	return columnFix("To join the two columns", first.as(FirstName), last.as(LastName))
 }
 
 // companions warns of the first column that names further people.
@@ -261,8 +293,9 @@ func unusedOrganisation(s survey, l layout) []notice.Notice {
 	for _, p := range s {
 		suggested := p.field == Organisation || p.field == "" && organisationStem.MatchString(p.header)
 		if suggested && !l.has(Organisation) && p.owner < buyer && p.mostly(p.texts) && !p.topics.any(aboutThing|aboutKind|aboutNumber) {
-			return []notice.Notice{columnNotice("possible_organisation", p.number, fmt.Sprintf("The attendees' organisations may be in %v, which is not used.", p),
-				columnFix("If so", p.as(Organisation)), columnFix("If not", "organisation="))}
+			n := columnNotice("possible_organisation", p.number, fmt.Sprintf("The attendees' organisations may be in %v, which is not used.", p),
+				columnFix("If so", p.as(Organisation)), columnFix("If not", "organisation="))
+			return []notice.Notice{asking(n, n.Fixes[0])}
 		}
 	}
 	return nil

@@ -47,3 +47,9 @@ func referenceKey(value string) string {
 	}
 	return "0"
 }
+
+// Misread reports whether an earlier release read a row with this name as having the earlier one: its order number, or its name with a link.
+func Misread(earlier, name string) bool {
+	bare := withoutLinks(earlier)
+	return orderNumber.MatchString(earlier) || bare != earlier && Fold(bare) == Fold(name)
+}

@@ -141,9 +141,10 @@ func (in *inference) addresses() {
 	case len(unclear) == 1 && best > buyer:
 		p := unclear[0]
 		if in.use(p, Email, unspecified); len(in.survey) > 1 && !p.known {
-			in.doubts[Email] = columnNotice("guessed_addresses", p.number,
+			leaveOut := columnFix("To leave them out", "email=")
+			in.doubts[Email] = asking(columnNotice("guessed_addresses", p.number,
 				fmt.Sprintf("Check whose addresses are in %v: the invitations are addressed to them.", p),
-				columnFix("If they are the attendees'", p.as(Email)), columnFix("To leave them out", "email="))
+				columnFix("If they are the attendees'", p.as(Email)), leaveOut), leaveOut)
 		}
 	}
 }

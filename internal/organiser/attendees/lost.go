@@ -18,6 +18,7 @@ var (
 	lostWords = regexp.MustCompile(`\?\?[ ,]+\?|^\? \?\?|\?\?\p{Ll}|\?\p{Ll}.*\?|\?.*\?\p{Ll}`)
 	// lostLetters matches "???", which may be typed for an unknown name, and "Dvo?ak", which may be a slip. "Ana?" is a real question.
 	lostLetters = regexp.MustCompile(`(^|\s)\?\?+$|^\?\?|\?\pL|\x{fffd}`)
+	webAddress  = regexp.MustCompile(`https?://\S+`) // its question mark starts a query
 	onlyMarks   = regexp.MustCompile(`^\?[? ]*\?$`)
 )
 
@@ -36,7 +37,7 @@ func (c *lostCharacters) check(line int, r row) {
 		for _, field := range fields {
 			for _, column := range r.layout[field] {
 				if cell := (table.Row{Cells: r.cells}).Cell(column.Number - 1); cell != "" {
-					cells = append(cells, cell)
+					cells = append(cells, webAddress.ReplaceAllString(cell, ""))
 				}
 			}
 		}

@@ -37,4 +37,4 @@ func fixer(setting string) func(purpose string, values ...string) notice.Fix {
 }
 
 // Each of these makes a fix that changes one of the Choices.
-var columnFix, statusFix, skipFix, sheetFix = fixer("column"), fixer("status"), fixer("skip"), fixer("sheet")
+var columnFix, statusFix, skipFix, sheetFix, answerFix = fixer("column"), fixer("status"), fixer("skip"), fixer("sheet"), fixer("answer")

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"pinfold/internal/input/table"
+	"pinfold/internal/input/text"
 	"pinfold/internal/organiser/notice"
 )
 
@@ -20,13 +21,17 @@ type plan struct {
 	// byNumber is true if the identities would change if the overrides named their columns by header.
 	byNumber bool
 	notices  []notice.Notice
+	// identityLayout, if set, has the columns that earlier releases read. Identities still come from them, so that nobody is invited twice.
+	identityLayout layout
+	// order is set for a shop's export: see dropOrderNames. lists is set for guests.csv.
+	order, lists *Column
 }
 
 // newPlan makes the plan for a table, given its firstRows.
 func newPlan(t *table.Table, rows [][]string, overrides Overrides) (*plan, error) {
 	p := &plan{inference: inference{doubts: map[Field]notice.Notice{}}, labels: paddedHeader(t, rows)}
 	if t.Header.Line != 0 {
-		if err := p.withHeader(t.Header, rows, overrides); err != nil {
+		if err := p.withHeader(t, rows, overrides); err != nil {
 			return nil, err
 		}
 	} else {
@@ -81,9 +86,10 @@ func columnError(code string, line int, problem error, labels []string, fixes ..
 	return notice.Notice{Code: code, Text: text, Line: line, Fixes: fixes}
 }
 
-func (p *plan) withHeader(header table.Row, rows [][]string, overrides Overrides) error {
+func (p *plan) withHeader(t *table.Table, rows [][]string, overrides Overrides) error {
+	header := t.Header
 	if findColumn(header.Cells, "link") >= 0 && findColumn(header.Cells, idHeader) >= 0 {
-		return errors.New("this file has invitations, not attendees: import the attendee list that it was made from")
+		return text.Because("invitations", errors.New("this file has invitations, not attendees: import the attendee list that it was made from"))
 	}
 	p.survey, p.layout = newSurvey(header.Cells, rows), detect(header.Cells)
 	if !p.layout.namesPeople() && p.layout.has(Ticket, ID, position) {
@@ -98,10 +104,16 @@ func (p *plan) withHeader(header table.Row, rows [][]string, overrides Overrides
 			delete(p.layout, position)
 		}
 	}
-	p.infer()
+	if isGuestExport(header.Cells) {
+		p.readAsExport()
+	} else {
+		p.infer()
+		p.useSubheaders(t)
+	}
 	if err := p.layout.override(p.labels, overrides); err != nil {
 		return columnError("bad_column", header.Line, err, p.labels)
 	}
+	p.dropOrderNames(overrides)
 	if !p.layout.namesPeople() && len(rows) > 0 {
 		return columnError("no_people", header.Line, errors.New("no column clearly has the attendees' names or addresses"), p.labels,
 			columnFix("To choose them", "name=HEADER", "email=HEADER"))

@@ -12,7 +12,8 @@ import (
 var (
 	// sideQuestion matches the headers of common questions that do not decide who is coming.
 	sideQuestion = regexp.MustCompile(`(?i)^\W*(what|which|where|how|who|welche|wo\b|quel)|shirt|size|diet|veg[ae]|allerg|newsletter|marketing|` +
-		`subscri|consent|opt.?(in|out)|photo|foto|privacy|terms|datenschutz|gdpr|rgpd|first.time|parking|accessib|speaker|student|vip`)
+		`subscri|consent|opt.?(in|out)|photo|foto|privacy|terms|datenschutz|gdpr|rgpd|first.time|parking|accessib|speaker|student|vip|` +
+		`correspond|present(er|ing)`)
 	clothingSize = regexp.MustCompile(`(?i)^(\d?x*[sl]|m)$`)
 )
 
@@ -95,7 +96,12 @@ func (c *census) question(p *profile, l layout, confirm notice.Fix) []notice.Not
 	if len(values) == 1 {
 		fixes = append(fixes, skipFix("To skip the other rows", skipChoice(c.labels, p.number, "")))
 	}
+	changes := slices.Clone(fixes)
+	if len(changes) > 1 && answer(first.text) == coming {
+		changes = changes[1:]
+	}
 	return []notice.Notice{{
+		Values: map[string]string{"value": first.text}, Answers: changes,
 		Code: "possible_status", Count: first.invited.rows, Line: first.invited.firstLine, Column: p.number, Fixes: append(fixes, confirm),
 		Text: fmt.Sprintf("Does %s say who is coming? It is not used, so rows with all of its values are invited: %s.",
 			Column{Header: label, Number: p.number}.label(), strings.Join(counts, ", ")),

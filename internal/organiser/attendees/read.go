@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"pinfold/internal/input/table"
+	"pinfold/internal/input/text"
 	"pinfold/internal/organiser/notice"
 )
 
@@ -23,6 +24,8 @@ type Options struct {
 	Statuses Statuses
 	// Skip has values of the form HEADER=VALUE. Rows with such a value count as cancelled tickets.
 	Skip []string
+	// Answers are those of Choices.
+	Answers []string
 	// Remembered are the choices of the list's previous import. Those that fit the file apply, unless another option replaces them.
 	Remembered Choices
 }
@@ -113,13 +116,16 @@ func isHeaderName(wanted string) bool {
 	return err != nil && wanted != ""
 }
 
-var errEmpty = errors.New("the list has no attendees")
+var errEmpty = text.Because("empty", errors.New("the list has no attendees"))
 
 func read(t *table.Table, opts Options) (*List, error) {
 	if err := checkHeaderCharacters(t); err != nil {
 		return nil, err
 	}
-	rows := firstRows(t)
+	rows, remembered, exported := firstRows(t), opts.Remembered, isGuestExport(t.Header.Cells)
+	if exported { // the list's choices are about another kind of file
+		opts.Remembered = Choices{}
+	}
 	d := decide(t, paddedHeader(t, rows), opts)
 	p, err := newPlan(t, rows, d.columns)
 	if err == nil && len(p.labels) > 0 {
@@ -128,6 +134,7 @@ func read(t *table.Table, opts Options) (*List, error) {
 	if err != nil {
 		return nil, d.explain(err)
 	}
+	d.answers = newAnswers(opts, p.labels)
 	list, err := readRows(t, p, d)
 	const mostDropped = 4 // each costs another reading of the whole file
 	for n := 0; n < mostDropped && err != nil && notice.Of(err, "").Code == sharedTicket && !d.columns.choose(ID) && p.dropTypeIDs(); n++ {
@@ -136,10 +143,13 @@ func read(t *table.Table, opts Options) (*List, error) {
 	if err != nil {
 		return nil, d.explain(err)
 	}
-	list.Sheet = t.Sheet
+	list.Sheet, list.Exported = t.Sheet, exported
 	list.Ignored = slices.DeleteFunc(Fields(), func(f Field) bool { return !d.columns.choose(f) || d.columns[f] != "" })
-	list.Choices = d.remember(t, p)
-	list.Notices = slices.Concat(d.notices, d.skips.notices(), list.Notices)
+	if list.Choices = d.remember(t, p); exported {
+		list.Choices, list.Notices = remembered, editingNotices(list.Notices)
+	}
+	list.Notices = d.answers.settle(slices.Concat(d.notices, d.skips.notices(), list.Notices))
+	list.Sample.fill(t, rows, p.layout, list)
 	if err := opts.stopped(); err != nil { // the notices and the choices may be incomplete
 		return nil, err
 	}
@@ -149,7 +159,8 @@ func read(t *table.Table, opts Options) (*List, error) {
 // readRows reads all rows by a plan.
 func readRows(t *table.Table, p *plan, d *decisions) (*List, error) {
 	b := &builder{
-		layout: p.layout, statuses: statusReader{d.statuses, map[int]*unknownStatuses{}}, skips: d.skips, census: newCensus(p),
+		plan: p, answers: d.answers, items: orderRows{column: p.order},
+		statuses: statusReader{d.statuses, d.answers, map[int]*unknownStatuses{}}, skips: d.skips, census: newCensus(p),
 		doubts: newDoubts(p.survey, p.layout, d.columns), product: p.product(), extras: map[int]bool{}, givenUp: map[purchase]bool{},
 	}
 	if len(t.Others) > 0 {
@@ -157,7 +168,7 @@ func readRows(t *table.Table, p *plan, d *decisions) (*List, error) {
 	}
 	for _, r := range t.Above {
 		if slices.ContainsFunc(r.Cells, isEmail) {
-			b.skip(r.Line, "above the header")
+			b.skip(r.Line, "above_header", "above the header")
 		}
 	}
 	var lost lostCharacters
@@ -172,17 +183,19 @@ func readRows(t *table.Table, p *plan, d *decisions) (*List, error) {
 		switch n := len(t.Header.Cells); {
 		case r.place == title:
 			titles.add(r.Line)
-			b.skip(r.Line, "a title above a repeated header")
+			b.skip(r.Line, "heading", "a title above a repeated header")
 		case r.place == otherTable:
 			otherRows.add(r.Line)
-			b.skip(r.Line, "part of another table")
+			b.skip(r.Line, "other_table", "part of another table")
 		case t.Sheet == "" && n > 0 && len(r.Cells) > n: // its values may have moved into the wrong columns
 			return nil, tooManyValues(t, r.Row)
+		case r.place == subheader:
+			b.skip(r.Line, "heading", "a further header")
 		case len(b.coming) == 0 && len(b.skipped) < p.headings:
-			b.skip(r.Line, "taken for the header, because it has no email address")
+			b.skip(r.Line, "heading", "taken for the header, because it has no email address")
 		default:
 			lost.check(r.Line, row{p.layout, r.Cells})
-			if err := b.add(r.Line, r.Cells); err != nil {
+			if err := b.add(r.Row); err != nil {
 				return nil, err
 			}
 		}
@@ -200,12 +213,12 @@ func readRows(t *table.Table, p *plan, d *decisions) (*List, error) {
 	if err != nil {
 		return nil, err
 	}
-	list.Unused = b.census.unused()
+	list.Unused, list.Sample.Statuses = b.census.unused(), b.census.statuses()
 	if len(list.Attendees) == 0 {
 		list.Notices = []notice.Notice{nobodyInvited(list.Skipped, len(list.Cancelled))}
 	}
 	list.Notices = slices.Concat(list.Notices, lost.notices(), b.doubts.addressNotices(b.layout, list.Attendees), p.notices,
-		otherSheets(t, list, b.orders), tableNotices(t, titles, otherRows), b.statuses.notices(b.layout),
+		otherSheets(t, list, b.orders), tableNotices(t, titles, otherRows), b.statuses.notices(b.layout, b.census.rows),
 		b.doubts.statusNotices(b.layout, b.census, b.skips), b.doubts.otherNotices())
 	return list, nil
 }
@@ -213,13 +226,14 @@ func readRows(t *table.Table, p *plan, d *decisions) (*List, error) {
 // tooManyValues explains a row that is longer than the header. Survey tools write the questions in one row and their parts in the next,
 // which is empty below the first columns.
 func tooManyValues(t *table.Table, r table.Row) error {
-	advice := "put quotes around a value that contains the separator, or give every column a header"
+	cause, advice := "long_row", "put quotes around a value that contains the separator, or give every column a header"
 	upper, lower := t.Header, r
 	if n := len(t.Above); n > 0 && t.Header.Cell(0) == "" {
 		upper, lower = t.Above[n-1], t.Header
 	}
 	if lower.Line == upper.Line+1 && len(upper.Cells) > 1 && upper.Cell(0) != "" && lower.Cell(0) == "" && !slices.ContainsFunc(lower.Cells, isEmail) {
+		cause = "two_headers"
 		advice = fmt.Sprintf("the header seems to take two rows, lines %d and %d: combine them into one row with a header for every column", upper.Line, lower.Line)
 	}
-	return fmt.Errorf("line %d: %d values, but the header has %d: %s", r.Line, len(r.Cells), len(t.Header.Cells), advice)
+	return text.AtLine(r.Line, text.Because(cause, fmt.Errorf("%d values, but the header has %d: %s", len(r.Cells), len(t.Header.Cells), advice)))
 }

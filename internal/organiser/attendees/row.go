@@ -43,6 +43,24 @@ func (r row) value(field Field, owners ...owner) string {
 	return ""
 }
 
+// id returns the ticket's id as it is written.
+func (r row) id() string { return cmp.Or(r.value(position), r.value(ID)) }
+
+// ticketLabel returns the reference by which the desk finds a ticket.
+func (r row) ticketLabel(order, id string) string {
+	isHidden := func(c Column) bool { return c.hidden }
+	if slices.ContainsFunc(r.layout[Ticket], isHidden) {
+		order = ""
+	}
+	if slices.ContainsFunc(r.layout[ID], isHidden) {
+		id = ""
+	}
+	if order != "" && id != "" {
+		return shorten(order + "-" + id)
+	}
+	return shorten(cmp.Or(order, id, r.value(booking)))
+}
+
 // person is whom a row invites, and where that was found.
 type person struct {
 	name, email string

@@ -44,11 +44,15 @@ func otherSheets(t *table.Table, list *List, orders map[string]bool) (notices []
 	for _, a := range list.Attendees {
 		invited[Fold(a.Email)], invited[Fold(a.Name)] = true, true
 	}
-	warn := func(code, text string, fixes ...notice.Fix) {
-		notices = append(notices, notice.Notice{Code: code, Text: text, Fixes: append([]notice.Fix{sheetFix("To confirm", t.Sheet)}, fixes...)})
+	warn := func(code, other, text string, fixes ...notice.Fix) {
+		n := notice.Notice{Code: code, Text: text, Fixes: append([]notice.Fix{sheetFix("To confirm", t.Sheet)}, fixes...)}
+		if code == "other_sheet" && rateSheet(other) >= 0 {
+			n = asking(n, fixes...)
+		}
+		notices = append(notices, naming(naming(n, "sheet", t.Sheet), "value", other))
 	}
 	if rateSheet(t.Sheet) < 0 {
-		warn("sheet_of_absentees", fmt.Sprintf("The sheet %.40q was read, but its name suggests that these people are not coming.", t.Sheet),
+		warn("sheet_of_absentees", t.Sheet, fmt.Sprintf("The sheet %.40q was read, but its name suggests that these people are not coming.", t.Sheet),
 			sheetFix("To read another sheet", "NAME"))
 	}
 	for _, other := range t.Others {
@@ -68,10 +72,10 @@ func otherSheets(t *table.Table, list *List, orders map[string]bool) (notices []
 			}
 		}
 		if inList && rateSheet(other.Sheet) < 0 {
-			warn("absentees_invited", fmt.Sprintf("People on the sheet %.40q are invited, because they are also on the sheet %.40q. "+
+			warn("absentees_invited", other.Sheet, fmt.Sprintf("People on the sheet %.40q are invited, because they are also on the sheet %.40q. "+
 				"Remove them there if they are not coming.", other.Sheet, t.Sheet))
 		} else if notInList {
-			warn("other_sheet", fmt.Sprintf("The sheet %.40q also lists people. Only the sheet %.40q was read.", other.Sheet, t.Sheet),
+			warn("other_sheet", other.Sheet, fmt.Sprintf("The sheet %.40q also lists people. Only the sheet %.40q was read.", other.Sheet, t.Sheet),
 				sheetFix("To read the other sheet", other.Sheet))
 		}
 	}

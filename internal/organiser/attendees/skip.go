@@ -81,8 +81,8 @@ func skipChoice(labels []string, number int, value string) string {
 	return header + "=" + value
 }
 
-// reason returns why a row is skipped, or "".
-func (rules skipRules) reason(cells []string) (reason string) {
+// reason returns why a row is skipped. The result has no code if it is not.
+func (rules skipRules) reason(cells []string) (reason Skipped) {
 	number, value, key := 0, "", ""
 	for _, rule := range rules {
 		if rule.column.Number != number {
@@ -91,8 +91,8 @@ func (rules skipRules) reason(cells []string) (reason string) {
 			key = Fold(value)
 		}
 		if key == rule.key {
-			if rule.matched = true; reason == "" {
-				reason = rule.column.reason(value)
+			if rule.matched = true; reason.Code == "" {
+				reason = rule.column.reason("chosen", value)
 			}
 		}
 	}
@@ -108,8 +108,8 @@ func (rules skipRules) matched(number int) bool {
 func (rules skipRules) notices() (notices []notice.Notice) {
 	for _, r := range rules {
 		if r.explicit && !r.matched {
-			notices = append(notices, columnNotice("skip_unmatched", r.column.Number,
-				fmt.Sprintf("No row has the value %.40q in %s, so it skips nobody. Check its spelling.", r.value, r.column.label())))
+			notices = append(notices, naming(columnNotice("skip_unmatched", r.column.Number,
+				fmt.Sprintf("No row has the value %.40q in %s, so it skips nobody. Check its spelling.", r.value, r.column.label())), "value", r.value))
 		}
 	}
 	return notices

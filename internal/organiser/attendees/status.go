@@ -59,7 +59,7 @@ var (
 	notComingStatus = regexp.MustCompile(`^(order|ticket|fully|wc|registration|booking|commande|billet)?(` +
 		`cancell?ed|refunded|declined|rejected|denied|expired|deleted|void|transferred|withdrawn|abandoned|not(attending|going|coming|approved)|` +
 		`(on)?(waitlist|waitinglist)|pendingapproval|approvalpending|awaitingapproval|revoked|removed|invalid|chargeback|regrets|` +
-		`(no|sorry)?i?(cant|cannot|wont|willnot|unableto)(make|attend|come|be)|` +
+		`(no|sorry)?i?(cant|cannot|wont|willnot|unableto)(make|attend|come|be|go)|survey(preview|test)|spam$|` +
 		`storniert|(zuruck)?erstattet|ruckerstattet|abgelaufen|abgelehnt|abgesagt|abgemeldet|geloscht|nimmtnichtteil|warteliste|freigabeausstehend|` +
 		`annul|rembourse(e|s|es)?$|refus|decline|expire|desiste|neparticipepas|listedattente|` +
 		`cancelad|anulad|reembolsad|rechazad|estornad|listadeespera|rimborsat|geannuleerd|afgemeld|wachtlijst|anulowan|` +
@@ -68,12 +68,13 @@ var (
 	comingStatus = regexp.MustCompile(`^(order|ticket|fully|wc|registration|booking|payment|commande|billet)?(` +
 		`paid|unpaid|free|comp|complimentary|completed?|confirmed|registered|attending|attended|going|coming|accepted|approved|active|valid|ok|` +
 		`issued|assigned|unassigned|booked|reserved|placed|purchased|sold|success(ful)?|succeeded|processing|pending(payment)?|awaitingpayment|` +
-		`invoiced|notpaid|(not)?checked(in|out)|(guest|attendee)?attending|part(ial)?(ly)?(refunded|refund|paid)|notrefunded|` +
+		`authori[sz]ed|ipaddress|imported|offline|invoiced|notpaid|(not)?checked(in|out)|(guest|attendee)?attending|part(ial)?(ly)?(refunded|refund|paid)|notrefunded|` +
 		`bezahlt|unbezahlt|offen|ausstehend|bestatigt|angemeldet|zugesagt|zusage|nimmtteil|gultig|eingecheckt|abgeschlossen|kostenlos|` +
 		`(paye|valide|confirme|inscrit|accepte|termine|present)e?|gratuit|participe|enattente(depaiement)?|` +
 		`(pagad|confirmad|aprobad|aprovad|pagat|confermat)[oa]|pago|betaald|bevestigd|` +
 		`(参加|出席|確定|当選|有効|未払い|(参加|申込|申し込み|受付|購入|支払|支払い|入金|決済)(済|済み|完了|確定|待ち|予定|します|する))|已付款|已确认)$|` +
 		`^(yes|oui)|^(ill|iwill)(be|attend|come)`)
+	moneyBack   = regexp.MustCompile(`^(fully)?(refunded|voided|chargeback)$`)
 	approved    = regexp.MustCompile(`^(approved|going|session|checkedin|yes|true)$`)
 	affirmative = regexp.MustCompile(`^(yes|y|x|true|1|ja|wahr|oui|vrai|si|sim|tak|да|はい|是|` + headerKey("참석") + `|[✓✔✅☑]\x{fe0f}?)$`)
 	negative    = regexp.MustCompile(`^(no|n|false|0+|none|nein|falsch|non|faux|nao|nie|nee|nej|nei|ne|нет|否|いいえ|なし)$`)
@@ -102,6 +103,9 @@ func isAbsence(header string) bool {
 // judge returns the meaning of a value in a column of one of the statusFields.
 func judge(c Column, value string) verdict {
 	key := statusKey(value)
+	if c.exported && exportedStates[key] != unclear {
+		return exportedStates[key]
+	}
 	switch c.Field {
 	case approval:
 		if approved.MatchString(key) {
@@ -109,6 +113,9 @@ func judge(c Column, value string) verdict {
 		}
 		return notComing
 	case validity:
+		if c.isStatus && moneyBack.MatchString(key) {
+			return notComing
+		}
 		// "Confirmed: no" may only mean "not yet".
 		if v := statusMeaning(key); v == notComing || negative.MatchString(key) || startsNo.MatchString(value) || v == unclear && c.isStatus {
 			return unclear
@@ -136,15 +143,18 @@ func judge(c Column, value string) verdict {
 }
 
 // reason explains that a row is skipped because of its value in the column.
-func (c Column) reason(value string) string {
-	return fmt.Sprintf("%s is %.40q", cmp.Or(c.Header, c.label()), value)
+func (c Column) reason(code, value string) Skipped {
+	return Skipped{
+		Code: code, Reason: fmt.Sprintf("%s is %.40q", cmp.Or(c.Header, c.label()), value), Column: c.Number, Header: abbreviate(c.Header), Value: abbreviate(value),
+	}
 }
 
 var statusFields = []Field{Status, approval, cancelled, validity, refund}
 
 // statusReader decides who is coming, and remembers the values that it does not understand.
 type statusReader struct {
-	chosen Statuses
+	chosen  Statuses
+	answers answers
 	// By column number.
 	unknown map[int]*unknownStatuses
 }
@@ -154,8 +164,8 @@ type unknownStatuses struct {
 	values []string // the first few
 }
 
-// cancellation returns why the holder of the row's ticket is not coming, or "".
-func (s *statusReader) cancellation(line int, r row) string {
+// cancellation returns why the holder of the row's ticket is not coming. The result has no code if they are.
+func (s *statusReader) cancellation(line int, r row) Skipped {
 	var doubts []Column
 	for _, field := range statusFields {
 		for _, column := range r.layout[field] {
@@ -171,9 +181,11 @@ func (s *statusReader) cancellation(line int, r row) string {
 			}
 			switch v {
 			case notComing:
-				return column.reason(value)
+				return column.reason("status", value)
 			case unclear:
-				doubts = append(doubts, column)
+				if !s.answers.keeps("unclear_status", column.Number, value) {
+					doubts = append(doubts, column)
+				}
 			}
 		}
 	}
@@ -186,16 +198,22 @@ func (s *statusReader) cancellation(line int, r row) string {
 			u.values = append(u.values, value)
 		}
 	}
-	return ""
+	return Skipped{}
 }
 
-func (s *statusReader) notices(l layout) (notices []notice.Notice) {
+// notices warns of the unclear values, in a list with this many tickets.
+func (s *statusReader) notices(l layout, tickets int) (notices []notice.Notice) {
 	for _, column := range l.columns() {
 		if u := s.unknown[column.Number]; u != nil && slices.Contains(statusFields, column.Field) {
 			first := shorten(u.values[0])
-			notices = append(notices, u.notices("unclear_status", column.Number, "Rows with an unclear status in "+column.label(),
+			n := u.notices("unclear_status", column.Number, "Rows with an unclear status in "+column.label(),
 				fmt.Sprintf("They are invited. The values include %.40q.", u.values), statusFix("To skip a value's rows", first+"=skip"),
-				statusFix("To invite them", first+"=invite"), columnFix("To ignore all statuses", "status="))...)
+				statusFix("To invite them", first+"=invite"), columnFix("To ignore all statuses", "status="))[0]
+			// Skipping a value that every row has would leave nobody.
+			if (len(u.values) > 1 || u.rows < tickets) && abbreviate(first) == first {
+				n = asking(n, skipFix("To skip these rows", skipChoice(s.answers.labels, column.Number, first)))
+			}
+			notices = append(notices, naming(n, "value", first))
 		}
 	}
 	return notices

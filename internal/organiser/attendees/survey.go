@@ -36,7 +36,7 @@ func firstRows(t *table.Table) (rows [][]string) {
 		if err != nil || len(rows) == surveyRows || r.place == otherTable {
 			break
 		}
-		if r.place == title {
+		if r.place == title || r.place == subheader {
 			continue
 		}
 		values := make([]string, len(r.Cells))

@@ -17,6 +17,7 @@ const (
 	mainTable  place = iota
 	title            // above a repetition of the main table's header
 	otherTable       // including its title and header
+	subheader        // a further header, directly below the first
 )
 
 type listRow struct {
@@ -29,11 +30,19 @@ func listRows(t *table.Table) iter.Seq2[listRow, error] {
 	return func(yield func(listRow, error) bool) {
 		h, current, previous := newHeaderTest(t.Header), mainTable, t.Header.Line
 		var held table.Row // a single value after an empty line, which the next row may show to be a title
+		subheaders := 2    // how many may still follow
 		for r, err := range t.Rows() {
 			if err != nil {
 				yield(listRow{}, err)
 				return
 			}
+			if subheaders > 0 && t.Header.Line != 0 && isSubheader(t.Header, r) {
+				if subheaders, previous = subheaders-1, r.Line; !yield(listRow{r, subheader}, nil) {
+					return
+				}
+				continue
+			}
+			subheaders = 0
 			apart := r.Line > previous+1
 			isHeader := h.matches(r, apart || held.Line != 0)
 			repeats := isHeader && slices.EqualFunc(r.Cells, t.Header.Cells, func(a, b string) bool { return headerKey(a) == headerKey(b) })

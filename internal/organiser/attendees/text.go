@@ -25,6 +25,17 @@ func clean(text string) string {
 	return strings.Join(strings.Fields(text), " ")
 }
 
+// pageLink matches the address after a value in Notion's "Acme (https://…)" and "Acme (Acme%20id.md)", and Markdown's "[Acme](https://…)".
+var pageLink = regexp.MustCompile(`\[([^\[\]]+)\]\(https?://[^\s()]+\)|(\S) \((?:https?://[^\s()]+|[^\s()]*%20[^\s()]*\.(?:md|csv|html))\)`)
+
+// withoutLinks returns a value without the addresses of the pages that it links to.
+func withoutLinks(value string) string {
+	if !strings.Contains(value, ")") {
+		return value
+	}
+	return pageLink.ReplaceAllString(value, "$1$2")
+}
+
 // shorten cuts text to MaxDetail bytes, between characters.
 func shorten(text string) string {
 	if len(text) <= MaxDetail {

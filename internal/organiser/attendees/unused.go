@@ -20,9 +20,13 @@ type ColumnValue struct {
 
 // Proto returns the gateway's form of the column.
 func (c UnusedColumn) Proto() *gatewayv1.UnusedColumn {
-	b := gatewayv1.UnusedColumn_builder{Number: uint32(c.Number), Header: c.Header, Samples: c.Samples}
-	for _, v := range c.Values {
-		b.Values = append(b.Values, gatewayv1.ColumnValue_builder{Value: v.Value, Rows: uint32(v.Rows)}.Build())
+	return gatewayv1.UnusedColumn_builder{Number: uint32(c.Number), Header: c.Header, Samples: c.Samples, Values: ValueProtos(c.Values)}.Build()
+}
+
+// ValueProtos returns the gateway's form of the values.
+func ValueProtos(values []ColumnValue) (all []*gatewayv1.ColumnValue) {
+	for _, v := range values {
+		all = append(all, gatewayv1.ColumnValue_builder{Value: v.Value, Rows: uint32(v.Rows)}.Build())
 	}
-	return b.Build()
+	return all
 }

@@ -32,7 +32,9 @@ func checkNotices(t *testing.T, notices ...notice.Notice) {
 }
 
 func choicesOf(f notice.Fix) attendees.Choices {
-	return map[string]attendees.Choices{"column": {Column: f.Values}, "status": {Status: f.Values}, "skip": {Skip: f.Values}}[f.Setting]
+	return map[string]attendees.Choices{
+		"column": {Column: f.Values}, "status": {Status: f.Values}, "skip": {Skip: f.Values}, "answer": {Answer: f.Values},
+	}[f.Setting]
 }
 
 func codes(list *attendees.List) string {

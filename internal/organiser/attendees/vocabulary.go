@@ -78,7 +78,7 @@ var vocabulary = indexWords(map[topics]string{
 	aboutDate:     "date time datum 日 日時",
 	aboutNumber:   "id no nr number ref reference référence nummer numéro 番号",
 	aboutQuantity: "qty quantity tickets seats places billets",
-	aboutProduct:  "product produkt item artikel produit tarif",
+	aboutProduct:  "product produkt item lineitem artikel produit tarif",
 	aboutKind:     "type class tier category typ art catégorie 種別 種類",
 
 	aboutAttendee: "attendee participant participante partecipante registrant invitee delegate holder teilnehmer teilnehmerin teilnehmers " +
@@ -205,6 +205,10 @@ func interpret(header string) reading {
 		r.field, r.sure = cancelled, t.only(aboutCancelling|aboutRefund|aboutStatus|aboutDate|aboutOwner)
 	case isAbsence(header): // not sure, because "Transferred" may be about the payment
 		r.field = cancelled
+	case t.any(aboutStatus|aboutState) && shippingWord.MatchString(header):
+		r.topics |= aboutThing
+	case t.any(aboutStatus) && headerKey(header) == "financialstatus":
+		r.field, r.sure = Status, true
 	case t.any(aboutStatus | aboutState | aboutAttending):
 		r.field, r.sure = Status, t.only(aboutStatus|aboutState|aboutAttending|aboutOwner) || t.only(aboutAttending|aboutThing) && endsWithEvent(header)
 		if !r.sure && t.any(aboutAttending|aboutStatus) && !t.any(aboutThing|aboutDate|aboutStranger) { // "Joining us in Lisbon?"
@@ -224,8 +228,9 @@ func interpret(header string) reading {
 
 var (
 	// orderWord excludes registration and payment numbers, which may admit a person or identify a card.
-	orderWord   = regexp.MustCompile(`order|booking|bestell|buchung|commande|reservation`)
-	addOnHeader = regexp.MustCompile(`^(addonto|addonzu|zusatzproduktzu)position`)
+	orderWord    = regexp.MustCompile(`order|booking|bestell|buchung|commande|reservation`)
+	shippingWord = regexp.MustCompile(`(?i)fulfil|shipping|shipment|versand|liefer|livraison|expédition|配送|発送`)
+	addOnHeader  = regexp.MustCompile(`^(addonto|addonzu|zusatzproduktzu)position`)
 )
 
 // endsWithEvent tells "Will you attend the event?" from "Will you attend the workshop?".

@@ -46,7 +46,7 @@ func readTeams(ctx context.Context, data []byte, c teamChoices) (*teamList, erro
 		l.otherSheets = append(l.otherSheets, other.Sheet)
 	}
 	for _, row := range t.Above {
-		l.skip(row, "above the header")
+		l.skip(row, attendees.Skipped{Code: "above_header", Reason: "above the header"})
 	}
 	width := len(t.Header.Cells)
 	for row, err := range t.Rows() {
@@ -71,14 +71,15 @@ func readTeams(ctx context.Context, data []byte, c teamChoices) (*teamList, erro
 	return l, err
 }
 
-func (l *teamList) skip(row table.Row, reason string) {
-	l.skipped = append(l.skipped, attendees.Skipped{Line: row.Line, Reason: reason})
+func (l *teamList) skip(row table.Row, why attendees.Skipped) {
+	why.Line = row.Line
+	l.skipped = append(l.skipped, why)
 }
 
 // withoutSkipped returns the rows that none of the choices skips.
 func (l *teamList) withoutSkipped(choices []skipChoice) ([]table.Row, error) {
-	reasons := map[int]string{} // by line
-	keys := map[int][]string{}  // of each row, by column
+	reasons := map[int]attendees.Skipped{} // by line
+	keys := map[int][]string{}             // of each row, by column
 	for _, choice := range choices {
 		i, err := l.column(choice.column)
 		if err != nil {
@@ -90,7 +91,10 @@ func (l *teamList) withoutSkipped(choices []skipChoice) ([]table.Row, error) {
 		key, idle := cellKey(choice.value), true
 		for n, row := range l.rows {
 			if keys[i][n] == key {
-				reasons[row.Line], idle = fmt.Sprintf("%s is %q", l.label(i), shorten(row.Cell(i))), false
+				value := shorten(row.Cell(i))
+				reasons[row.Line], idle = attendees.Skipped{
+					Code: "chosen", Reason: fmt.Sprintf("%s is %q", l.label(i), value), Column: i + 1, Header: shorten(l.header.Cell(i)), Value: value,
+				}, false
 			}
 		}
 		if idle {
@@ -116,11 +120,11 @@ func (l *teamList) parseRows(rows []table.Row) (teams []Team, err error) {
 		// A list of booths has rows for vacant booths, and several rows for an exhibitor with several booths.
 		if first := lines[team.ID]; len(team.Aliases) == 0 && slices.Contains(l.fields, "") {
 			if team.ID == "" {
-				l.skip(row, "no name")
+				l.skip(row, attendees.Skipped{Code: "no_name", Reason: "no name"})
 				continue
 			}
 			if first != 0 {
-				l.skip(row, fmt.Sprintf("repeats the team on line %d", first))
+				l.skip(row, attendees.Skipped{Code: "repeat", Earlier: first, Reason: fmt.Sprintf("repeats the team on line %d", first)})
 				continue
 			}
 		}

@@ -98,7 +98,7 @@ func (l *teamList) preview() gatewayv1.PreviewTeamsResponse_builder {
 	}
 	slices.SortFunc(l.skipped, func(a, b attendees.Skipped) int { return a.Line - b.Line })
 	for _, row := range l.skipped[:min(len(l.skipped), maxListed)] {
-		p.Skipped = append(p.Skipped, gatewayv1.SkippedRow_builder{Line: uint32(row.Line), Reason: row.Reason}.Build())
+		p.Skipped = append(p.Skipped, row.Proto())
 	}
 	return p
 }

@@ -18,6 +18,9 @@ func (v *survey) keepEdits(list *attendees.List, stop func() error) ([]notice.No
 			}
 		}
 	}
+	if list.Exported {
+		v.addCancelledSince(list, byIdentity)
+	}
 	if delete(byIdentity, ""); len(byIdentity) == 0 {
 		return nil, nil
 	}
@@ -43,6 +46,23 @@ func (v *survey) keepEdits(list *attendees.List, stop func() error) ([]notice.No
 	}
 	n.Text = fmt.Sprintf("Guests whom an organiser has edited or cancelled: %d, the first on line %d. Those changes are kept.", n.Count, n.Line)
 	return []notice.Notice{n}, nil
+}
+
+// addCancelledSince recognises the guests whom an organiser has cancelled since the list was exported, by their details.
+func (v *survey) addCancelledSince(list *attendees.List, byIdentity map[string]*Entry) {
+	only := map[attendees.Details]*Entry{} // nil if several guests have the details
+	for _, e := range v.entries {
+		details := cmp.Or(e.stored.Details, e.Details)
+		if _, twin := only[details]; twin {
+			e = nil
+		}
+		only[details] = e
+	}
+	for _, row := range list.Attendees {
+		if e := only[row.Details]; e != nil && e.remote.cancelledByHand {
+			byIdentity[row.Identity] = e
+		}
+	}
 }
 
 // withEdits returns a row's details with the edits of its guest, and whether the organiser has cancelled the guest. A row with another

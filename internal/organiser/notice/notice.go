@@ -4,9 +4,11 @@ package notice
 
 import (
 	"errors"
+	"strconv"
 	"strings"
 	"unicode"
 
+	"pinfold/internal/input/text"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -25,6 +27,8 @@ type Notice struct {
 	Fixes []Fix `json:"fixes,omitempty"`
 	// Values are the values that Text names, with which the board translates the notice.
 	Values map[string]string `json:"-"`
+	// Answers make the notice a question for the board. Each is complete, and the first keeps the reading as it is.
+	Answers []Fix `json:"-"`
 }
 
 // Fix is a way to resolve a notice by changing a setting.
@@ -81,11 +85,19 @@ func Strings(notices []Notice) []string {
 	return texts
 }
 
-// Of returns the notice that an error wraps, with the wrapping text. An error without one becomes a notice with the given code.
+// Of returns the notice that an error wraps, with the wrapping text. An error without one becomes a notice with the given code. Its
+// values are the error's "cause" and "line", if package text knows them.
 func Of(err error, code string) Notice {
 	n, ok := errors.AsType[Notice](err)
 	if !ok {
-		return Notice{Code: code, Text: err.Error()}
+		n = Notice{Code: code, Text: err.Error()}
+		if cause, ok := errors.AsType[text.Cause](err); ok {
+			n.Values = map[string]string{"cause": cause.Kind}
+			if line := text.LineOf(err); line > 0 {
+				n.Values["line"] = strconv.Itoa(line)
+			}
+		}
+		return n
 	}
 	n.Text = strings.Replace(err.Error(), n.Error(), n.Text, 1)
 	return n
@@ -98,10 +110,15 @@ func (n Notice) Proto() *gatewayv1.Notice {
 	for name, value := range n.Values {
 		b.Values[name] = strings.ToValidUTF8(value, "?")
 	}
-	for _, f := range n.Fixes {
-		b.Fixes = append(b.Fixes, gatewayv1.Fix_builder{Purpose: f.Purpose, Setting: f.Setting, Values: f.Values}.Build())
-	}
+	b.Fixes, b.Answers = fixProtos(n.Fixes), fixProtos(n.Answers)
 	return b.Build()
+}
+
+func fixProtos(fixes []Fix) (all []*gatewayv1.Fix) {
+	for _, f := range fixes {
+		all = append(all, gatewayv1.Fix_builder{Purpose: f.Purpose, Setting: f.Setting, Values: f.Values}.Build())
+	}
+	return all
 }
 
 // Protos returns the gateway's form of the notices.

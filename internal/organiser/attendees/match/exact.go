@@ -246,7 +246,7 @@ func (m *matcher) isCorrection(r *row, k *invitation) bool {
 		return true
 	case r.name == k.written.name && r.name != "", k.name == "" && k.email == "":
 		return true
-	case k.name == "" || !m.hasNames:
+	case k.name == "" || !m.hasNames, r.Alias == "" && attendees.Misread(k.Name, r.Name):
 		return mayShareAddress(r, k)
 	case r.name == "" || isPlaceholder(r.Name): // the holder has given the ticket back, and must not share a link with whoever gets it next
 		return r.email != "" && k.email != "" && similarAddresses(r.email, k.email)

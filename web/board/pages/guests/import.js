@@ -7,7 +7,9 @@ import words from "../../../words/board/guest-import.js";
 import { field, parseCount, showFieldErrors } from "../../field.js";
 import { actions, callout, card, linkButton, pageHeader, pageURL, progress } from "../../parts.js";
 import { choiceControls, noChoices } from "./choices.js";
-import { groupSize, report } from "./report.js";
+import { noticeText } from "./notices.js";
+import { sortNotices } from "./questions.js";
+import { groupSize, previewCard } from "./report.js";
 import { explain, isClosed, isMailing, mailingWarning } from "./status.js";
 
 /** @import { ImportGuestsResponse, ImportOptions } from "../../../lib/messages.js" */
@@ -47,8 +49,9 @@ export function importView({ api, store }, imported) {
 
 	const working = progress(), failure = make("p", { className: "error", role: "alert" }), retry = button(words.retry, () => preview(), { hidden: true });
 	const outcome = make("div", { className: "stack" }), stale = make("div", { role: "alert" }), closed = callout("info", make("p", {}, guestWords.closed));
-	const applyButton = button(words.apply, apply, { className: "act" }), warnings = make("strong"), mailing = mailingWarning(store);
-	const decision = make("div", { className: "card import-decision" }, stale, mailing, working.element, failure, actions(applyButton, retry, warnings));
+	const applyButton = button(words.apply, apply, { className: "act" }), mailing = mailingWarning(store);
+	const unanswered = button("", () => document.getElementById("import-question")?.focus(), { className: "plain" });
+	const decision = make("div", { className: "card import-decision" }, stale, mailing, working.element, failure, actions(applyButton, retry, unanswered));
 	const controls = choiceControls({
 		get: () => choices, useList,
 		set(changed, forget = forgetChoices) {
@@ -56,6 +59,7 @@ export function importView({ api, store }, imported) {
 			return preview();
 		},
 	});
+	const draw = previewCard(controls);
 	const form = make("div", { className: "stack" },
 		card(words.source, make("label", { className: "drop" }, picker, fileName, fileHint), listField.element, name.element, secondList, sync.element, withoutNames), outcome);
 	const element = make("div", { className: "narrow import", hidden: true }, pageHeader(guestWords.import, linkButton(words.back, pageURL("guests"))),
@@ -87,7 +91,8 @@ export function importView({ api, store }, imported) {
 
 	/** @param {unknown} error */
 	function fail(error) {
-		if (!showFieldErrors({ "options.list": name }, error)) failure.textContent = explain(error);
+		if (error instanceof Refused && error.reason === "UPLOAD_TOO_LARGE") failure.textContent = words.tooManyRows({ rows: maxInvitations });
+		else if (!showFieldErrors({ "options.list": name }, error)) failure.textContent = explain(error);
 		render();
 	}
 
@@ -106,11 +111,11 @@ export function importView({ api, store }, imported) {
 			if (signal.aborted) return;
 			previewed = { options, response };
 			const focused = outcome.contains(document.activeElement) ? document.activeElement?.id : undefined;
-			outcome.replaceChildren(...report(response, options, controls));
-			if (focused !== undefined) (document.getElementById(focused) ?? outcome.querySelector("summary"))?.focus();
+			outcome.replaceChildren(draw(response, options));
+			if (focused !== undefined) [focused, "import-question", "import-preview"].map(id => document.getElementById(id)).find(Boolean)?.focus({ preventScroll: true });
 		} catch (error) {
 			if (signal.aborted) return;
-			outcome.replaceChildren(controls.reset()); // an earlier preview is for other options
+			outcome.replaceChildren(...controls.reset()); // an earlier preview is for other options
 			retry.hidden = !(error instanceof Refused && error.passes);
 			fail(error);
 		}
@@ -121,7 +126,8 @@ export function importView({ api, store }, imported) {
 	async function apply() {
 		if (!previewed) return;
 		const { options, response } = previewed, cancels = groupSize(response, "deactivated"), replaces = groupSize(response, "new_link");
-		if (cancels + replaces && !await confirmDanger(words.stopTitle, [words.stops({ cancelled: cancels, replaced: replaces })], words.stopYes, guestWords.goBack)) return;
+		const stops = [...response.notices.filter(({ code }) => code === "filtered_export").map(noticeText), words.stops({ cancelled: cancels, replaced: replaces })];
+		if (cancels + replaces && !await confirmDanger(words.stopTitle, stops, words.stopYes, guestWords.goBack)) return;
 		[applying, failure.textContent] = [true, ""];
 		working.show(words.applying);
 		render();
@@ -130,7 +136,7 @@ export function importView({ api, store }, imported) {
 			[file, anonymous, chosenList] = [undefined, 0, undefined];
 			sync.set(false);
 			await preview();
-			if (element.checkVisibility()) location.assign(pageURL("guests"));
+			if (!element.closest("[hidden]")) location.assign(pageURL("guests"));
 		} catch (error) {
 			if (error instanceof Refused && error.reason === "STALE") {
 				await preview();
@@ -162,8 +168,8 @@ export function importView({ api, store }, imported) {
 		[applyButton.hidden, applyButton.disabled] = [!previewed?.response.token, importing && !applying];
 		applyButton.textContent = applyButton.disabled ? words.otherImport : words.apply;
 		mailing.hidden = !isMailing(store);
-		const unsettled = applyButton.hidden ? 0 : previewed?.response.notices.length;
-		warnings.textContent = unsettled ? words.warnings({ n: unsettled }) : "";
+		const open = previewed?.response.token ? sortNotices(previewed.response).questions.length : 0;
+		[unanswered.hidden, unanswered.textContent] = [!open, words.unanswered({ n: open })];
 		decision.hidden = over || applyButton.hidden && working.element.hidden && !failure.textContent;
 	}
 

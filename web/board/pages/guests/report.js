@@ -1,11 +1,17 @@
 /** Shows what an import would do. */
 
-import { make } from "../../../lib/dom.js";
+import { button, make } from "../../../lib/dom.js";
 import words from "../../../words/board/guest-import.js";
-import guestWords from "../../../words/board/guests.js";
-import { callout, count } from "../../parts.js";
+import { actions, callout, count, more } from "../../parts.js";
+import { describe } from "./choices.js";
+import { skipText, wordNotice } from "./notices.js";
+import { ask, sortNotices } from "./questions.js";
+import { sampleTable } from "./sample.js";
 
-/** @import { Attendee, ImportedPerson, ImportGroup, ImportGuestsResponse, ImportOptions, Notice } from "../../../lib/messages.js" */
+/**
+ * @import { Attendee, ImportedPerson, ImportGroup, ImportGuestsResponse, ImportOptions, Notice } from "../../../lib/messages.js"
+ * @import { Controls } from "./choices.js"
+ */
 
 const groupWords = /** @type {Record<string, string[] | undefined>} */ (words.groups), reasons = /** @type {Record<string, string | undefined>} */ (words.reasons);
 /** The groups that an organiser should read before importing. */
@@ -36,24 +42,40 @@ function distinct(groups) {
 	return groups.filter(({ result, people }) => !["cancelled", "unlisted"].includes(result) || people.some(({ id }) => !settled.has(id)));
 }
 
-/** @param {ImportGuestsResponse} response @param {ImportOptions} options @param {import("./choices.js").Controls} controls @returns {HTMLElement[]} */
-export function report(response, options, controls) {
-	const { problem, notices, groups, skipped, skippedRows } = response, size = (/** @type {string} */ result) => groupSize(response, result);
-	/** @param {"warning" | "error"} tone @param {Notice} notice */
-	const warn = (tone, { code, text, fixes }) => callout(tone,
-		code === "local_links" ? make("p", {}, guestWords.localLinks) : make("p", { lang: "en" }, text[0].toUpperCase() + text.slice(1)),
-		...fixes.map(fix => controls.fix(fix, response)));
+/** The reason why a file cannot be imported, with a button if ignoring a column settles it. @param {Notice} problem @param {ImportGuestsResponse} response @param {Controls} controls */
+function refusal(problem, response, controls) {
+	const [{ setting = "", values = [] } = {}] = problem.code === "shared_ticket" ? problem.fixes : [];
+	return Object.assign(callout("error", ...wordNotice(problem),
+		!!setting && actions(button(describe(setting, values[0], response), () => controls.add(setting, values, response)))), { role: "alert" });
+}
+
+/** @param {ImportGuestsResponse} response @param {ImportOptions} options */
+function totals(response, options) {
+	const size = (/** @type {string} */ result) => groupSize(response, result);
 	const numbers = options.count ? { created: response.created }
-		: { created: response.created, changed: size("changed") + size("reinstated"), cancelled: size("deactivated"), skipped };
-	const tiles = make("dl", { className: "tiles" }, ...Object.entries(numbers).map(([key, n]) =>
+		: { created: response.created, changed: size("changed") + size("reinstated"), cancelled: size("deactivated"), skipped: response.skipped };
+	return make("dl", { className: "tiles" }, ...Object.entries(numbers).map(([key, n]) =>
 		make("div", {}, make("dt", {}, words.tiles[/** @type {keyof typeof words.tiles} */ (key)]), make("dd", {}, make("strong", {}, count(n))))));
-	const summary = make("section", { className: "card" }, make("h2", {}, problem ? words.cannot : words.preview({ list: options.list })),
-		problem ? warn("error", problem) : tiles, !problem && !options.count && make("p", { className: "quiet" }, words.read({ n: response.attendees })),
-		...notices.filter(({ code }) => code !== "nobody_invited").map(notice => warn("warning", notice)),
-		make("div", {}, ...distinct(groups).map(({ result, total, people }) => {
-			const [title, meaning] = groupWords[result] ?? [result, ""];
-			return section(title, meaning, total, people.map(personRow), important.includes(result) && total <= 10);
-		}), skipped > 0 && section(words.tiles.skipped, words.skippedMeans, skipped, skippedRows.map(({ line, reason }) =>
-			make("li", {}, make("span", { lang: "en" }, reason), make("small", {}, words.line({ n: line })))))));
-	return options.count ? [summary] : [summary, controls.section(response)];
+}
+
+/** Returns a function that draws a preview. @param {Controls} controls */
+export function previewCard(controls) {
+	const table = sampleTable(controls);
+	/** @param {ImportGuestsResponse} response @param {ImportOptions} options */
+	return (response, options) => {
+		const { problem, groups, skipped, skippedRows } = response, { questions, notes } = sortNotices(response);
+		return make("section", { className: "card" },
+			make("h2", { id: "import-preview", tabIndex: -1 }, problem ? words.cannot : words.preview({ list: options.list })),
+			problem ? refusal(problem, response, controls) : questions.length > 0 && ask(questions, response, controls),
+			...table(response, problem ? undefined : questions[0]),
+			!problem && totals(response, options),
+			!problem && !options.count && make("p", { className: "quiet" }, words.read({ n: response.attendees })),
+			make("div", { className: "import-folds" }, ...distinct(groups).map(({ result, total, people }) => {
+				const [title, meaning] = groupWords[result] ?? [result, ""];
+				return section(title, meaning, total, people.map(personRow), important.includes(result) && total <= 10);
+			}), skipped > 0 && section(words.tiles.skipped, words.skippedMeans, skipped, skippedRows.map(row =>
+				make("li", {}, make("span", {}, make("bdi", {}, skipText(row))), make("small", {}, words.line({ n: row.line }))))),
+			notes.length > 0 && more(words.notes({ n: notes.length }), make("ul", { className: "bullets" }, ...notes.map(note => make("li", {}, ...wordNotice(note))))),
+			!options.count && controls.inForce(response)));
+	};
 }

@@ -4,7 +4,8 @@ import { button, make } from "../../../lib/dom.js";
 import shared from "../../../words/board/console.js";
 import words from "../../../words/board/look.js";
 import { field, select } from "../../field.js";
-import { actions, callout, count, noticeCallout, progress } from "../../parts.js";
+import { actions, callout, count, progress } from "../../parts.js";
+import { skipText, wordNotice } from "../guests/notices.js";
 import { fileButton } from "./files.js";
 import { send } from "./items.js";
 import { explain } from "./picture.js";
@@ -69,7 +70,7 @@ function controls({ preview, otherSheets }, choices, choose) {
 function question(notice, first, choose) {
 	const { code, line, fixes } = notice, header = code === "possible_header" || code === "no_header";
 	if (["teams_without_members", "near_misses", "no_teams", "other_sheets"].includes(code)) return undefined;
-	if (!header && code !== "possible_booth_numbers" && code !== "ambiguous_columns") return noticeCallout(notice);
+	if (!header && code !== "possible_booth_numbers" && code !== "ambiguous_columns") return callout("warning", ...wordNotice(notice));
 	const name = code === "no_header" ? first : fixes[0]?.values[0].replace("name=", "");
 	return callout("warning", make("p", {}, header ? words.maybeHeader({ line: line || 1 }) : words.maybeOtherColumn),
 		!!name && actions(button(header ? words.isHeader : words.useColumn({ column: name }), () => choose({ name }))));
@@ -83,7 +84,7 @@ const outcome = (teams, { teams: counted, skipped, skippedCount }) => [
 			make("tr", {}, make("td", {}, name), make("td", {}, aliases.slice(0, 5).join("; ")), make("td", {}, count(counted[i].members)))))),
 	teams.length > shownTeams && make("p", { className: "quiet" }, words.andMore({ n: teams.length - shownTeams })),
 	skippedCount > 0 && make("details", {}, make("summary", {}, words.skipped({ n: skippedCount })),
-		make("ul", {}, ...skipped.map(({ line, reason }) => make("li", {}, `${words.line({ n: line })}: `, make("span", { lang: "en" }, reason))))),
+		make("ul", {}, ...skipped.map(row => make("li", {}, `${words.line({ n: row.line })}: `, make("bdi", {}, skipText(row)))))),
 ];
 
 /** @param {import("../../router.js").Board} board @param {() => Row[]} current @param {(rows: Row[]) => void} apply */
@@ -98,7 +99,8 @@ export function teamImport(board, current, apply) {
 		const mine = ++turn, { sheet, name, aliases, skip } = choices, column = [...name ? [`name=${name}`] : [], ...aliases === undefined ? [] : [`aliases=${aliases}`]];
 		working.show(words.reading);
 		const { response, problem } = await send(board, { item: "teams", dryRun: true, table: { sheet, column, skip } }, file).then(
-			got => ({ response: got, problem: got.preview?.problem?.text ?? "" }), error => ({ response: undefined, problem: explain(error, "teams") }));
+			got => ({ response: got, problem: got.preview?.problem && wordNotice(got.preview.problem) }),
+			error => ({ response: undefined, problem: [make("p", {}, explain(error, "teams"))] }));
 		if (mine !== turn) return;
 		working.show("");
 		const described = response?.preview?.columns.length ? response : last ?? response, teams = response?.teams ?? [], rows = current();
@@ -110,7 +112,7 @@ export function teamImport(board, current, apply) {
 		}, { className });
 		body.replaceChildren(...[
 			...described ? controls(described, choices, choose) : [],
-			!!problem && callout("error", make("p", { role: "alert", lang: "en" }, problem)),
+			!!problem && Object.assign(callout("error", ...problem), { role: "alert" }),
 			...response?.preview && !problem ? [...response.preview.notices.map(notice => question(notice, teams[0]?.name, choose)), ...outcome(teams, response.preview)] : [],
 		].filter(part => !!part));
 		buttons.replaceChildren(button(shared.cancel, () => dialog.close()),

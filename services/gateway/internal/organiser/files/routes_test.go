@@ -95,12 +95,13 @@ func TestReadGivesTheCommandsIdentities(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	sameReason := func(a, b attendees.Skipped) bool { return a.Line == b.Line && a.Reason == b.Reason }
 	var got list
 	if err := json.Unmarshal(newServer().post("read?column=organisation%3D3", file.String()).Body.Bytes(), &got); err != nil {
 		t.Fatal(err)
 	}
 	if len(got.Attendees) != 1 || got.Attendees[0].Identity != want.Attendees[0].Identity || got.Attendees[0].Attendee.Organisation != "Acme" ||
-		!slices.Equal(got.Skipped, want.Skipped) || len(got.Cancelled) != 1 || !slices.Equal(got.Labels, []string{"Name", "Email", "Team", "Status"}) {
+		!slices.EqualFunc(got.Skipped, want.Skipped, sameReason) || len(got.Cancelled) != 1 || !slices.Equal(got.Labels, []string{"Name", "Email", "Team", "Status"}) {
 		t.Errorf("got %+v, want Ana of Acme as in %+v", got, want)
 	}
 }

@@ -231,6 +231,7 @@ func readFile(req importRequest, remembered attendees.Choices, stop func() error
 	case err != nil:
 		response.SetProblem(notice.Of(err, "unreadable_file").Proto())
 		response.SetLabels(attendees.Labels(req.file, options))
+		response.SetSample(attendees.SampleOf(req.file, options).Proto())
 		return nil, nil //nolint:nilnil // the response has the problem
 	}
 	if describeFile(response, list); len(list.Attendees) == 0 {

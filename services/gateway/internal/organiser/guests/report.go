@@ -12,17 +12,21 @@ const maxShown = 200
 
 func describeFile(r *gatewayv1.ImportGuestsResponse, list *attendees.List) {
 	r.SetSheet(list.Sheet)
+	r.SetSample(list.Sample.Proto())
 	r.SetChoices(list.Choices.Proto())
 	r.SetAttendees(uint32(len(list.Attendees)))
 	r.SetSkipped(uint32(len(list.Skipped)))
 	for _, c := range list.Columns {
-		r.SetColumns(append(r.GetColumns(), gatewayv1.UsedColumn_builder{Number: uint32(c.Number), Header: c.Header, Field: string(c.Field)}.Build()))
+		used := gatewayv1.UsedColumn_builder{
+			Number: uint32(c.Number), Header: c.Header, Field: string(c.Field), Values: attendees.ValueProtos(list.Sample.Statuses[c.Number]),
+		}
+		r.SetColumns(append(r.GetColumns(), used.Build()))
 	}
 	for _, c := range list.Unused {
 		r.SetUnusedColumns(append(r.GetUnusedColumns(), c.Proto()))
 	}
 	for _, s := range list.Skipped[:min(len(list.Skipped), maxShown)] {
-		r.SetSkippedRows(append(r.GetSkippedRows(), gatewayv1.SkippedRow_builder{Line: uint32(s.Line), Reason: s.Reason}.Build()))
+		r.SetSkippedRows(append(r.GetSkippedRows(), s.Proto()))
 	}
 }
 
