@@ -113,10 +113,11 @@ func describe(event *brand.Event, link func(name string, content []byte) string)
 	all := struct {
 		Name         string            `json:"name"`
 		Logo         string            `json:"logo,omitempty"`
+		LogoHasName  bool              `json:"logoHasName,omitempty"`
 		Colours      map[string]string `json:"colours,omitempty"` // custom properties of style.css
 		Collectibles []collectible     `json:"collectibles"`
 		Teams        []team            `json:"teams,omitempty"`
-	}{Name: event.Name, Collectibles: []collectible{}}
+	}{Name: event.Name, LogoHasName: event.LogoOnly(), Collectibles: []collectible{}}
 	if event.Logo != nil {
 		all.Logo = link("logo.png", event.Logo)
 	}

@@ -73,7 +73,7 @@ func notices(dir, platform string, packages []string) ([]byte, error) {
 // linked returns the dependencies of the packages by name and version.
 func linked(dir, platform string, packages []string) (map[string]component, error) {
 	goos, goarch, _ := strings.Cut(platform, "/")
-	list := exec.Command("go", append([]string{"list", "-deps", "-json=Dir,Module"}, packages...)...)
+	list := exec.Command("go", append([]string{"list", "-deps", "-json=Dir,ImportPath,Module"}, packages...)...)
 	list.Dir, list.Stderr = dir, os.Stderr
 	list.Env = append(os.Environ(), "GOOS="+goos, "GOARCH="+goarch, "CGO_ENABLED=0")
 	out, err := list.Output()
@@ -87,8 +87,8 @@ func linked(dir, platform string, packages []string) (map[string]component, erro
 	components := map[string]component{}
 	for decoder := json.NewDecoder(bytes.NewReader(out)); decoder.More(); {
 		var p struct {
-			Dir    string
-			Module *struct {
+			Dir, ImportPath string
+			Module          *struct {
 				Path, Version, Dir string
 				Main               bool
 			}
@@ -98,10 +98,13 @@ func linked(dir, platform string, packages []string) (map[string]component, erro
 		}
 		name, root := "Go runtime and standard library", goRoot
 		if p.Module != nil {
-			if p.Module.Main {
-				continue
-			}
 			name, root = p.Module.Path+" "+p.Module.Version, p.Module.Dir
+			if p.Module.Main { // only a package that embeds others' data has a licence
+				if _, err := os.Stat(filepath.Join(p.Dir, "LICENSE-data")); err != nil {
+					continue
+				}
+				name, root = p.ImportPath, p.Dir
+			}
 		}
 		if _, ok := components[name]; !ok {
 			components[name] = component{root, map[string]bool{".": true}}

@@ -14,6 +14,7 @@ func program(t *testing.T, extra ...string) string {
 		"go.mod":                   {Data: []byte("module m\ngo 1.26\nrequire example.org/dep v1.2.3\nreplace example.org/dep => ./dep\n")},
 		"main.go":                  {Data: []byte("package main\nimport _ \"example.org/dep/copied/hash\"\nfunc main() {}\n")},
 		"main_windows.go":          {Data: []byte("package main\nimport _ \"example.org/dep/console\"\n")},
+		"LICENSE-data":             {Data: []byte("credit for embedded data")},
 		"dep/go.mod":               {Data: []byte("module example.org/dep\n")},
 		"dep/license.go":           {Data: []byte("package dep\n")},
 		"dep/copied/hash/hash.go":  {Data: []byte("package hash\n")},
@@ -43,6 +44,7 @@ func TestNotices(t *testing.T) {
 		"==== Go runtime and standard library: LICENSE\n\nCopyright",
 		"==== example.org/dep v1.2.3: LICENSE-MIT\n\ntext of LICENSE-MIT\n",
 		"text of NOTICE.txt",
+		"==== m: LICENSE-data\n\ncredit for embedded data\n",
 		"text of copied/Licence.md",
 	} {
 		if !strings.Contains(linux, want) {

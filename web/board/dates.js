@@ -46,6 +46,9 @@ export async function loadZone() {
 	if (JSON.stringify(zoneOffsets) !== JSON.stringify(offsets)) [offsets, zoneVersion] = [zoneOffsets, zoneVersion + 1];
 }
 
+/** The name of the browser's own time zone. */
+export const browserZone = () => new Intl.DateTimeFormat().resolvedOptions().timeZone;
+
 /** The event's UTC offset at an instant, in ms. @param {number} ms */
 const offsetAt = ms => quarterMs * ((offsets.findLast(({ fromSlot }) => fromSlot * quarterMs <= ms) ?? offsets[0])?.quarters ?? 0);
 

@@ -1,4 +1,4 @@
-/** A form for a setting that several organisers share. It stores a draft, and tells the organiser if someone else saves first. */
+/** A form for a setting that several organisers share. It stores a draft, and merges the edits with what someone else saves meanwhile. */
 
 import { Refused } from "../lib/api.js";
 import { button, make } from "../lib/dom.js";
@@ -6,11 +6,13 @@ import words from "../words/board/console.js";
 import { describeError } from "./desk/action.js";
 import { loadDraft, saveDraft } from "./drafts.js";
 import { showFieldErrors } from "./field.js";
-import { actions, announce, callout } from "./parts.js";
+import { merge, same } from "./merge.js";
+import { actions, announce, callout, technical } from "./parts.js";
 
 /**
  * @typedef {Record<string, any>} Values by the names of the fields
  * @typedef {{ version: string, values: Values }} Stored
+ * @typedef {(question: unknown, ask: () => Promise<boolean>) => Promise<boolean>} AskOnce asks, unless an equal question was confirmed during this press
  */
 /**
  * @typedef {object} Options
@@ -18,25 +20,26 @@ import { actions, announce, callout } from "./parts.js";
  * @property {Record<string, import("./field.js").Field>} fields
  * @property {import("./parts.js").Child[]} [layout] the form's content; by default, the fields in order
  * @property {() => Stored | undefined} read returns the setting from the store, or undefined until it is loaded
- * @property {(values: Values, version: string) => Promise<unknown>} save resolves with false if the organiser has cancelled. It rejects
- *   with FieldErrors or a gateway's error, whose reason is STALE if the version is outdated
+ * @property {(values: Values, version: string, askOnce: AskOnce) => Promise<unknown>} save resolves with false if the organiser has
+ *   cancelled. It rejects with FieldErrors or a gateway's error. If the reason is STALE, it is called again with the merged values
  * @property {(values: Values) => void} [changed] is called whenever the values on screen change, for a preview
  * @property {string} [saveLabel]
  */
 
-const same = (/** @type {unknown} */ a, /** @type {unknown} */ b) => JSON.stringify(a) === JSON.stringify(b);
+/** How often one press tries to save while others keep saving first. */
+const maxAttempts = 5;
 
 /** @param {import("./router.js").Board} board @param {Options} options */
 export function editor({ store, operator: { games } }, { name, fields, layout, read, save, changed, saveLabel = words.save }) {
 	const entries = Object.entries(fields), values = () => Object.fromEntries(entries.map(([key, one]) => [key, one.get()]));
-	const conflict = make("div", { role: "alert" }), failure = make("p", { className: "error", role: "alert" }), unsaved = make("small", {}, words.unsaved);
+	const conflict = make("div", { role: "alert" }), failure = make("div", { className: "error", role: "alert" }), unsaved = make("small", {}, words.unsaved);
 	const submit = make("button", { className: "act" }, saveLabel), discard = button(words.discard, () => reset(true));
 	const element = make("form", { id: name, className: "editor", noValidate: true, hidden: true },
 		...layout ?? entries.map(([, one]) => one.element), conflict, failure, actions(submit, discard, unsaved));
 	/** The setting that the organiser's edits are based on. @type {Stored | undefined} */
 	let base;
-	/** What someone else has saved since the edits began. @type {string[]} */
-	let theirChanges = [];
+	/** What someone else has saved in place of the organiser's edits, by the label of the field or item. @type {Record<string, string>} */
+	let theirChanges = {};
 	/** Whether saving would replace one of those changes before the organiser has been shown it. */
 	let unseen = false;
 
@@ -45,6 +48,7 @@ export function editor({ store, operator: { games } }, { name, fields, layout, r
 	function update() {
 		const mine = edited(), drafted = mine.filter(([, one]) => !one.secret);
 		discard.hidden = unsaved.hidden = !mine.length;
+		if (!mine.length) showConflict({}, false);
 		saveDraft(games, name, drafted.length ? { base, theirChanges, unseen, edits: Object.fromEntries(drafted.map(([key, one]) => [key, one.get()])) } : undefined);
 		changed?.(values());
 	}
@@ -60,10 +64,18 @@ export function editor({ store, operator: { games } }, { name, fields, layout, r
 		update();
 	}
 
-	/** @param {string[]} changes @param {boolean} collides */
+	/** @param {Record<string, string>} changes @param {boolean} collides */
 	function showConflict(changes, collides) {
+		const items = Object.values(changes).map(text => make("li", {}, text));
+		if (!same(changes, theirChanges)) conflict.replaceChildren(...items.length ? [callout("warning", make("p", {}, words.conflict), make("ul", {}, ...items))] : []);
 		[theirChanges, unseen] = [changes, collides];
-		conflict.replaceChildren(...changes.length ? [callout("warning", make("p", {}, words.conflict), make("ul", {}, ...changes.map(text => make("li", {}, text))))] : []);
+	}
+
+	/** @param {import("./merge.js").Collision} collision */
+	function describe({ field: key, item, theirs }) {
+		const field = item || fields[key].label;
+		if (theirs === undefined) return [field, words.theirRemoval({ field })];
+		return [field, typeof theirs === "string" ? words.theirValue({ field, value: theirs.slice(0, 200) }) : words.theirChange({ field })];
 	}
 
 	/** Says that nothing was saved. The next press replaces the other organiser's values. */
@@ -76,7 +88,7 @@ export function editor({ store, operator: { games } }, { name, fields, layout, r
 	/** Drops the edits. @param {boolean} focus */
 	function reset(focus) {
 		const stored = read();
-		showConflict([], false);
+		showConflict({}, false);
 		failure.textContent = "";
 		for (const [, one] of entries) one.setError("");
 		if (stored) show(stored, {});
@@ -84,39 +96,57 @@ export function editor({ store, operator: { games } }, { name, fields, layout, r
 	}
 
 	/** Follows a newer stored setting. The organiser's own edits stay. */
-	function render() {
+	function follow() {
 		const stored = read();
-		if (!stored || submit.ariaDisabled === "true" || same(stored, base)) return;
+		if (!stored || same(stored, base)) return;
 		if (!base) {
 			const draft = loadDraft(games, name);
-			showConflict(draft?.theirChanges ?? [], !!draft?.unseen);
+			showConflict({ ...draft?.theirChanges }, !!draft?.unseen);
 			show(draft?.base ?? stored, draft?.edits ?? {});
 		}
-		const before = /** @type {Stored} */ (base), mine = edited().filter(([key, one]) => !same(one.get(), stored.values[key]));
-		const theirs = entries.filter(([key]) => !same(before.values[key], stored.values[key]));
-		if (mine.length && theirs.length) {
-			const texts = theirs.map(([key, { label }]) => typeof stored.values[key] === "string" ? words.theirValue({ field: label, value: stored.values[key].slice(0, 200) }) : words.theirChange({ field: label }));
-			showConflict(texts, unseen || theirs.some(([key]) => mine.some(([own]) => own === key)));
-		}
-		show(stored, Object.fromEntries(mine.map(([key, one]) => [key, one.get()])));
+		const before = /** @type {Stored} */ (base).values, merged = merge(before, values(), stored.values);
+		// A password must not go to a server that the organiser has not seen, so it collides with every change.
+		const collisions = edited().some(([, one]) => one.secret)
+			? entries.filter(([key]) => !same(before[key], stored.values[key])).map(([field]) => ({ field, theirs: stored.values[field] })) : merged.collisions;
+		if (collisions.length) showConflict({ ...theirChanges, ...Object.fromEntries(collisions.map(describe)) }, true);
+		show(stored, merged.values);
 	}
 
-	/** @returns {Promise<boolean | void>} true if someone else has saved first */
-	async function send() {
+	const render = () => void (submit.ariaDisabled === "true" || follow());
+
+	/** @param {AskOnce} askOnce @returns {Promise<boolean | void>} true if someone else has saved first */
+	async function send(askOnce) {
 		const sent = values();
 		try {
-			if (!base || await save(sent, base.version) === false) return;
+			if (!base || await save(sent, base.version, askOnce) === false) return;
 		} catch (error) {
 			if (error instanceof Refused && error.reason === "STALE") return store.refresh().then(() => true);
-			if (!showFieldErrors(fields, error)) failure.textContent = describeError(error);
-			if (failure.textContent) failure.scrollIntoView({ block: "center" });
+			if (showFieldErrors(fields, error)) return;
+			failure.append(...error instanceof Refused && !error.passes ? [words.notSaved, technical(error.message)] : [describeError(error)]);
+			failure.scrollIntoView({ block: "center" });
 			return;
 		}
 		await store.refresh();
-		const later = entries.filter(([key, one]) => !same(one.get(), sent[key])); // typed while it was being saved
-		showConflict([], false);
-		show(read() ?? base, Object.fromEntries(later.map(([key, one]) => [key, one.get()])));
+		const stored = read() ?? base;
+		showConflict({}, false);
+		show(stored, merge(sent, values(), stored.values).values); // it keeps what was typed during the save
 		announce(words.saved);
+	}
+
+	/** Saves, and merges and tries again if someone else has saved first. @returns {Promise<boolean>} true if that did not settle it */
+	async function sendMerged() {
+		const confirmed = new Set();
+		/** @type {AskOnce} */
+		async function askOnce(question, ask) {
+			const key = JSON.stringify(question), yes = confirmed.has(key) || await ask();
+			if (yes) confirmed.add(key);
+			return yes;
+		}
+		for (let attempt = 0; attempt < maxAttempts && !unseen; attempt++) {
+			if (!await send(askOnce)) return false;
+			follow();
+		}
+		return true;
 	}
 
 	element.addEventListener("input", update);
@@ -126,7 +156,7 @@ export function editor({ store, operator: { games } }, { name, fields, layout, r
 		submit.ariaDisabled = "true";
 		failure.textContent = "";
 		for (const [, one] of entries) one.setError("");
-		const stale = unseen || await send();
+		const stale = await sendMerged();
 		submit.ariaDisabled = "false";
 		render();
 		if (stale) refuseStale();

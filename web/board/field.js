@@ -5,6 +5,7 @@ import { make } from "../lib/dom.js";
 
 /**
  * @typedef {object} Field A composite control, such as a list, can be a Field too. It must dispatch a bubbling "input" event after each edit.
+ *   merge.js describes the value of a list.
  * @property {HTMLElement} element
  * @property {() => any} get returns a value that JSON can represent
  * @property {(value: any) => void} set

@@ -3,6 +3,7 @@
 import { brand, collectibleName } from "../lib/brand.js";
 import { button, make } from "../lib/dom.js";
 import words from "../words/board/preview.js";
+import { same } from "./merge.js";
 import { screens } from "./preview/screens.js";
 
 /**
@@ -15,6 +16,7 @@ import { screens } from "./preview/screens.js";
  * @property {number} [starterCollectibles]
  * @property {Record<string, string>} [colours] custom properties, as in lib/brand.js; empty for the default colour
  * @property {string} [logo] its URL
+ * @property {boolean} [logoHasName]
  * @property {Record<string, string>} [pictures] URLs by the ids of collectibles
  * @property {import("../lib/brand.js").Team[]} [teams]
  */
@@ -24,7 +26,6 @@ const rulesSource = "OperatorService/GetRules";
 const colourProperties = ["--accent-light", "--accent-dark", "--fill", "--on-fill"];
 /** An edit of one of these turns the phone to the awards. */
 const awardKeys = /** @type {const} */ (["medals", "collectibles", "friendsPerCollectible", "starterCollectibles"]);
-const same = (/** @type {unknown} */ a, /** @type {unknown} */ b) => JSON.stringify(a) === JSON.stringify(b);
 
 /** @type {Promise<CSSStyleSheet> | undefined} */
 let loading;
@@ -51,6 +52,7 @@ function complete(draft, rules) {
 	return {
 		name: draft.name ?? brand.name,
 		logo: draft.logo ?? brand.logo ?? "",
+		logoHasName: draft.logoHasName ?? !!brand.logoHasName,
 		medals: [
 			valid(draft.medals?.bronze) ?? rules?.bronzeFriends ?? 0, valid(draft.medals?.silver) ?? rules?.silverFriends ?? 0, valid(draft.medals?.gold) ?? rules?.goldFriends ?? 0,
 		],

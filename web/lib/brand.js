@@ -6,7 +6,7 @@ import { lang } from "./words.js";
 /**
  * @typedef {{ id: string, en: string, ja: string, fr: string, picture?: string }} Collectible
  * @typedef {{ id: string, name: string, picture?: string }} Team
- * @typedef {{ name: string, logo?: string, colours?: Record<string, string>, collectibles: Collectible[], teams?: Team[] }} Brand
+ * @typedef {{ name: string, logo?: string, logoHasName?: boolean, colours?: Record<string, string>, collectibles: Collectible[], teams?: Team[] }} Brand
  */
 
 const pollMs = 60_000, timeoutMs = 10_000;
@@ -58,6 +58,9 @@ export function showBrand(stored) {
 	[brand, json, replaced, loading] = [stored, JSON.stringify(stored), true, Promise.resolve()];
 	dispatchEvent(new Event("brand"));
 }
+
+/** Whether the logo takes the place of the name, which then becomes its alternative text. */
+export const logoOnly = () => !!(brand.logo && brand.logoHasName);
 
 /** @param {string | undefined} id */
 export const collectible = id => brand.collectibles.find(c => c.id === id);
@@ -115,7 +118,7 @@ export async function applyBrand({ poll = true } = {}) {
 		properties = Object.keys(colours);
 		for (const property of properties) style.setProperty(property, colours[property]);
 		name.textContent = brand.name;
-		logo.hidden = !brand.logo;
+		[logo.hidden, logo.alt, name.hidden] = [!brand.logo, logoOnly() ? brand.name : "", logoOnly()];
 		if (brand.logo) {
 			logo.src = brand.logo;
 			document.querySelector("link[rel=icon]")?.setAttribute("href", `/web/icon-192.png?${brand.logo.split("/").pop()}`);

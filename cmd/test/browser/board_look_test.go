@@ -20,12 +20,19 @@ const (
 	previewScreen = `document.querySelector("#look .phone-screen").shadowRoot`
 	sailLogo      = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 90 60"><path fill="#c2410c" d="M47 2v40h30zM42 12v30H20z"/>` +
 		`<path fill="#16304e" d="M10 46h72l-12 12H22z"/></svg>`
+	wordLogo = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 200 30"><text y="22" font-size="20" font-weight="700" fill="#c2410c">GopherConf Lisbon</text></svg>`
 )
 
 // previews waits until the preview of the phone shows the text.
 func (o officer) previews(text string) {
 	o.Helper()
 	o.until(fmt.Sprintf(`%s.textContent.includes(%q)`, previewScreen, text))
+}
+
+// hides waits until the text is not on screen. It may be folded away.
+func (o officer) hides(text string) {
+	o.Helper()
+	o.until(fmt.Sprintf(`!document.body.innerText.includes(%q)`, text))
 }
 
 // servesBrand waits until the look that phones get meets a condition on b.
@@ -44,16 +51,19 @@ func TestBoardLook(t *testing.T) {
 	at := harness.FreeAddress(t)
 	w := harness.StartUp(t, t.TempDir(), func(c *servecmd.UpCommand) { c.HTTP, c.Branding, c.Rules = at, branding, cmdutil.RulesFile(rules) })
 	e := invitedEvent{w, t, startBrowser(ctx, t), "http://" + at}
-	e.invite(gatewayv1.Attendee_builder{Name: "Ana", Organisation: "Acme"}, gatewayv1.Attendee_builder{Name: "Ben", Organisation: "Acme UK"},
+	codes := e.invite(gatewayv1.Attendee_builder{Name: "Ana", Organisation: "Acme"}, gatewayv1.Attendee_builder{Name: "Ben", Organisation: "Acme UK"},
 		gatewayv1.Attendee_builder{Name: "Cho", Organisation: "Northwind"})
 	o := e.organiser("olga")
 	o.opens("Look and teams")
-	o.reads("From the file accent.txt", "There are no teams yet")
+	o.reads("Start with your logo", "There are no teams yet")
 	o.previews("10 more friends for Silver medal")
+	o.hides("accent.txt")
+	o.readsAtMost(120)
 	o.checkPage("look-empty")
 
 	o.choosesFile("#logo", "logo.png", "not an image")
-	o.until(`document.querySelector("#logo-error").textContent.startsWith("Not a PNG")`)
+	o.reads("This image cannot be used", "Details for the volunteer")
+	o.hides("WebP")
 	const jpegOfOnePixel, scan = "\xff\xd8\xff\xc2\x00\x0b\x08\x00\x01\x00\x01\x01\x01\x11\x00", "\xff\xda\x00\x02"
 	o.choosesFile("#logo", "logo.jpg", jpegOfOnePixel+strings.Repeat(scan, 30_000))
 	o.until(`document.querySelector("#logo-error").textContent.includes("30000 scans, and the limit is 40: export it again")`)
@@ -63,6 +73,16 @@ func TestBoardLook(t *testing.T) {
 	o.servesBrand(`!b.logo`)
 	o.clicks("Save logo")
 	o.until(`document.querySelector("body > header .brand img").naturalWidth`)
+	const nameInHeader = `document.querySelector("body > header .brand").innerText.includes("GopherConf Lisbon")`
+	o.until(nameInHeader)
+	o.choosesFile("#logo", "wide.svg", wordLogo)
+	o.until(previewScreen + `.querySelector(".brand img").alt === "GopherConf Lisbon"`)
+	o.clicks("Save logo")
+	o.until(`!` + nameInHeader + ` && document.querySelector("body > header .brand img").alt === "GopherConf Lisbon"`)
+	o.click(labelled("The logo contains"))
+	o.until(nameInHeader)
+	o.click(labelled("The logo contains"))
+	o.servesBrand(`b.logoHasName`)
 
 	o.enters("Colour code", "orange-ish")
 	o.clicks("Save colour")
@@ -71,9 +91,11 @@ func TestBoardLook(t *testing.T) {
 	o.until(`getComputedStyle(` + previewScreen + `.querySelector(".act")).backgroundColor === "rgb(194, 65, 12)"`)
 	o.savePage("look-join")
 	o.clicks("Save colour")
-	o.reads("This overrides the file accent.txt")
+	o.reads("This replaces the version that the volunteer put on the server")
+	o.hides("accent.txt")
 	o.servesBrand(`b.colours["--fill"] === "#c2410c"`)
 
+	o.unfolds("Pictures of the backgrounds")
 	o.clicks("Gopher")
 	o.choosesFile(`[id="picture/gopher"]`, "gopher.png", plainPNG(color.RGBA{R: 255, A: 255}))
 	o.showsGopher(previewScreen + `.querySelector("[sport=gopher]").shadowRoot.querySelector("canvas")`)
@@ -106,16 +128,37 @@ func TestBoardLook(t *testing.T) {
 	o.clicks("Add a team")
 	o.enters("Name of team 4", "ACME")
 	o.clicks("Save teams")
-	o.explains("Name of team 4", `also names the team "Acme"`)
+	o.explains("Name of team 4", "also names the team “Acme”")
 	o.enters("Name of team 4", "Globex")
 	o.clicks("Save teams")
 	o.servesBrand(`b.teams.length === 4 && b.teams[1].id === "northwind" && b.teams[1].name === "Southwind" && b.teams[1].picture`)
-	second.reads("Someone else saved changes")
+	second.holds("Name of team 4", "Globex")
 	second.holds("Aliases of Lumen", "Lux")
-	second.clicks("Save teams") // the warning may be out of view, so the first press only shows it
-	second.reads("Nothing was saved")
+
+	t.Log("Each adds a team, and the second saves before her page has heard of the first")
+	second.failsCall("GetBranding")
+	second.clicks("Add a team")
+	second.enters("Name of team 5", "Initech")
+	o.clicks("Add a team")
+	o.enters("Name of team 5", "Umbrella")
+	o.clicks("Save teams")
+	o.servesBrand(`b.teams.length === 5`)
+	second.until(`(window.fetch = realFetch, document.querySelector("#look-teams").requestSubmit(), true)`)
+	o.servesBrand(`b.teams.slice(3).map(team => team.name).join() === "Globex,Umbrella,Initech"`)
+	o.holds("Aliases of Lumen", "Lux")
+
+	t.Log("Removing a team asks only if someone has its pin")
+	phoneWearer(t, w, codes[0])
+	o.pressesLabel("Remove: the team Southwind")
+	o.clicks("Save teams")
+	o.servesBrand(`b.teams.length === 5`)
+	o.pressesLabel("Remove: the team Acme")
+	o.clicks("Save teams")
+	o.reads("Acme is removed, and 1 member who has joined loses its pin")
+	o.savePage("look-loss")
+	o.clicks("Save anyway")
 	o.servesBrand(`b.teams.length === 4`)
 
-	o.clicks("Go back to the file")
+	o.clicks("Use the volunteer’s version")
 	o.holds("Colour code", "#0b63ce")
 }

@@ -3,7 +3,9 @@
 package browser
 
 import (
+	"encoding/base64"
 	"fmt"
+	"image/color"
 	"strings"
 	"testing"
 	"time"
@@ -22,6 +24,21 @@ func (o officer) pressesLabel(name string) {
 	o.keys("\r")
 }
 
+// readsAtMost checks the number of words that a page shows.
+func (o officer) readsAtMost(limit int) {
+	o.Helper()
+	text := evaluate[string](o.window, `document.querySelector("main").innerText`)
+	if n := len(strings.Fields(text)); n > limit {
+		o.Errorf("the page has %d words, want at most %d:\n%s", n, limit, text)
+	}
+}
+
+// unfolds opens the section with this title.
+func (o officer) unfolds(title string) {
+	o.Helper()
+	o.click(usable("details:not([open]) > summary", fmt.Sprintf(`e.innerText === %q`, title)))
+}
+
 // TestBoardRules has two organisers edit the rules, and loads the result into next year's event.
 func TestBoardRules(t *testing.T) {
 	t.Parallel()
@@ -35,10 +52,15 @@ func TestBoardRules(t *testing.T) {
 	ana.opens("Dates and awards")
 	ben.opens("Dates and awards")
 	ana.holds("Time zone", "Asia/Tokyo")
+	ana.reads("Enter the first and last day", "An attendee who has met")
+	ana.readsAtMost(120)
+	ana.savePage("rules-empty")
+	ana.unfolds("Backgrounds")
+	ben.unfolds("Backgrounds")
 	ana.until(`[...document.querySelectorAll(".collectible-rows li")].slice(4).every(row => row.querySelector("button:last-child").click() ?? true)`)
 	ana.enters("Event name", "Harbour Days")
 	ana.enters("First day", time.Now().AddDate(0, 0, 3).Format(time.DateOnly))
-	ana.enters("Time zone", "lisbon")
+	ana.enters("Time zone", "Valencia")
 	ana.enters("Bronze", "1")
 	ana.enters("Gold", "12")
 	ana.enters("Name of background 1", "Acme")
@@ -50,36 +72,50 @@ func TestBoardRules(t *testing.T) {
 	ana.holds("Name of background 5", "Lantern")
 	ana.clicks("Add your own")
 	ana.clicks("Review changes")
+	ana.explains("Time zone", "Enter America/Caracas or Europe/Madrid")
 	ana.explains("Gold", "at least 101")
 	ana.explains("Name of background 6", "Enter a name")
 	ana.click(labelled("Show translations"))
-	ana.click(usable("summary", "true"))
+	ana.unfolds("More")
 	ana.holds("Japanese name 3", "")
 	ana.checkPage("rules")
 
 	ana.enters("Name of background 6", "Café Olé")
 	ana.enters("Silver", "6")
+	ana.enters("Time zone", "Munich")
+	ben.enters("Gold", "400")
 	ben.enters("Friends per background", "2")
-	ben.enters("Name of background 2", "Bows")
+	ben.paste(`document.querySelector(".collectible-rows li:nth-child(2) input")`, "Bows")
+	ben.enters("Name of background 29", "Rackets")
 	if err := chromedp.Do(ben.ctx, chromedp.Navigate("about:blank"), chromedp.Navigate(link)); err != nil {
 		t.Fatal(err)
 	}
 	ben.opens("Dates and awards")
-	ben.holds("Name of background 2", "Bows")
+	ben.unfolds("Backgrounds")
+	ben.holds("Name of background 29", "Rackets")
 	ana.clicks("Review changes")
-	ana.reads("Asia/Tokyo → Europe/Lisbon", "will pause until the new opening", "Attendees who newly qualify: 2", "rename it instead")
+	ana.reads("Asia/Tokyo → Europe/Berlin", "will pause until the new opening", "Attendees who newly qualify: 2")
+	ana.lacks("rename it instead") // nobody has a removed background
 	ana.checkPage("rules-review")
 	ana.clicks("Apply")
 	ana.reads("Saved.")
 	ana.until(`document.querySelector(".brand").innerText === "Harbour Days"`)
-	ben.reads("Someone else saved changes", "Gold: they saved “12”")
+	ben.reads("Someone else saved other values", "Gold: they saved “12”", "Tennis: they removed this")
+	ben.holds("Name of background 1", "Bows") // in her order
+	ben.holds("Name of background 3", "Acme")
+	ben.holds("Silver", "6")
 	ben.holds("Friends per background", "2")
-	ben.clicks("Review changes") // both have changed the collectibles
+	ben.clicks("Review changes") // two of his edits collide
 	ben.reads("Nothing was saved")
 	ben.clicks("Review changes") // he lacks the role direct
 	ben.until(`/Someone else saved.*cannot apply/s.test(document.querySelector("dialog")?.innerText) && !document.querySelector("dialog .act")`)
 	ana.savePage("rules-saved")
 	setup := ana.downloads(t, "Download the set-up", "tokyo2020-setup.json")
+	ana.enters("First day", "")
+	ana.enters("Last day", time.Now().AddDate(0, 0, -3).Format(time.DateOnly))
+	ana.clicks("Review changes")
+	ana.reads("the event closes at once", "get them by mail")
+	ana.savePage("rules-closing")
 
 	address := harness.FreeAddress(t)
 	e.Fixture, e.url = harness.StartUp(t, t.TempDir(), func(c *servecmd.UpCommand) { c.HTTP = address }), "http://"+address
@@ -94,18 +130,23 @@ func TestBoardRules(t *testing.T) {
 		next.choosesFile("#setup-file", "bad.json", content)
 		next.reads(remedy)
 	}
-	next.choosesFile("#setup-file", "setup.json", "\ufeff"+setup)
+	logo := fmt.Sprintf(`"logo": %q, "logoHasName": true`, base64.StdEncoding.EncodeToString([]byte(plainPNG(color.Black))))
+	next.choosesFile("#setup-file", "setup.json", "\ufeff"+strings.Replace(setup, `"logo": ""`, logo, 1))
 	next.click(labelled("Also rename this event"))
 	next.savePage("rules-load")
 	next.failsCall("SaveMailMessages")
 	next.clicks("Replace the set-up")
 	next.reads("Only part of setup.json was loaded")
 	next.failsCall("")
+	if saved := next.downloads(t, "Download the set-up", "tokyo2020-setup.json"); !strings.Contains(saved, `"logoHasName": true`) {
+		t.Errorf("the set-up does not say that the logo has the name: %.300s", saved)
+	}
 	next.choosesFile("#setup-file", "setup.json", setup)
-	next.reads("The medals and backgrounds stay the same.")
+	next.reads("The medals and backgrounds stay the same.", "Attendees no longer see this logo")
 	next.clicks("Replace the set-up")
 	next.reads("The set-up is loaded.")
 	next.lacks("Only part of")
+	next.unfolds("Backgrounds")
 	for label, value := range map[string]string{
 		"Event name": "Harbour Days", "Gold": "12", "Name of background 6": "Café Olé", "First day": "", "Time zone": "Asia/Tokyo",
 	} {

@@ -20,7 +20,8 @@ var (
 	zoneOffset  = regexp.MustCompile(`^(?:utc|gmt)? ?([+-]) ?0?(\d\d?)(?::?00)?$`)
 )
 
-// Place is like [Zone], but accepts an IANA name, its city alone, a common abbreviation, or an offset in whole hours.
+// Place is like [Zone], but accepts an IANA name, a large city, a common abbreviation, or an offset in whole hours. If several cities have
+// the name, it returns an [AmbiguousCityError].
 func Place(s string) (*time.Location, error) {
 	name := strings.ReplaceAll(clean(Fold(s)), "−", "-")
 	if m := zoneOffset.FindStringSubmatch(name); m != nil {
@@ -33,5 +34,11 @@ func Place(s string) (*time.Location, error) {
 			return zone, nil
 		}
 	}
-	return nil, fmt.Errorf("%.80q: want a time zone such as Europe/Lisbon, or the largest city in the venue's zone", s)
+	switch zones := cityZones(name); {
+	case len(zones) == 1:
+		return time.LoadLocation(zones[0])
+	case len(zones) > 1:
+		return nil, AmbiguousCityError{s, zones}
+	}
+	return nil, fmt.Errorf("%.80q: want a time zone such as Europe/Lisbon, or a large city near the venue", s)
 }

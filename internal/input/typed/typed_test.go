@@ -106,6 +106,7 @@ func FuzzValues(f *testing.F) {
 		}
 		_, _ = typed.Since(typed.Integer(s), time.Unix(0, 0))
 		_, _ = typed.Zone(s)
+		_, _ = typed.Place(s)
 		_ = typed.ID(s)
 	})
 }

@@ -52,13 +52,15 @@ func convert(r role, e entry) ([]byte, error) {
 	return data, nil
 }
 
-func (r role) isImage() bool { return r != accentRole && r != teamsRole }
+func (r role) isImage() bool { return r != accentRole && r != teamsRole && r != logoNameRole }
 
 // converter returns the largest file for a role, and the function that converts it.
 func (r role) converter() (limit int64, convert func(context.Context, []byte) ([]byte, error)) {
 	switch {
 	case r == logoRole:
 		return maxFileSize, makeLogo
+	case r == logoNameRole:
+		return maxAccentSize, checkLogoName
 	case r == accentRole:
 		return maxAccentSize, makeAccent
 	case r == teamsRole:

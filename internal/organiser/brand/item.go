@@ -14,14 +14,15 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-// Item names a part of the branding that an organiser can save: "logo", "colour", "teams", "picture/ID" or "team/ID".
+// Item names a part of the branding that an organiser can save: "logo", "logo-has-name", "colour", "teams", "picture/ID" or "team/ID".
 type Item string
 
 // The items that every event has.
 const (
-	Logo   Item = "logo"
-	Colour Item = "colour"
-	Teams  Item = "teams"
+	Logo        Item = "logo"
+	LogoHasName Item = "logo-has-name"
+	Colour      Item = "colour"
+	Teams       Item = "teams"
 )
 
 const (
@@ -30,12 +31,12 @@ const (
 	maxID = 8 * maxTeamName
 )
 
-var fixedRoles = map[Item]role{Logo: logoRole, Colour: accentRole, Teams: teamsRole}
+var fixedRoles = map[Item]role{Logo: logoRole, LogoHasName: logoNameRole, Colour: accentRole, Teams: teamsRole}
 
 // ParseItem checks an item's name. The collectible or team need not exist, because another gateway may have just added it.
 func ParseItem(name string) (Item, error) {
 	if Item(name).role() == "" {
-		return "", fmt.Errorf("%.80q is not an item: use logo, colour, teams, picture/ID or team/ID", name)
+		return "", fmt.Errorf("%.80q is not an item: use logo, logo-has-name, colour, teams, picture/ID or team/ID", name)
 	}
 	return Item(name), nil
 }
@@ -54,6 +55,9 @@ func (i Item) role() role {
 	}
 	return fixedRoles[i]
 }
+
+// IsImage reports whether the item's value is an image.
+func (i Item) IsImage() bool { return i.role().isImage() }
 
 func (r role) item() Item {
 	for item, fixed := range fixedRoles {
@@ -79,9 +83,10 @@ func (e *Event) Uses(i Item) bool {
 
 // Converted is an upload in the form in which it is stored.
 type Converted struct {
-	Content []byte
-	Shades  *gatewayv1.ColourShades   // of a colour
-	Teams   []*gatewayv1.BrandingTeam // of a team list
+	Content  []byte
+	Shades   *gatewayv1.ColourShades   // of a colour
+	Teams    []*gatewayv1.BrandingTeam // of a team list
+	Wordmark bool                      // of a logo: whether its shape suggests that it spells out the name
 }
 
 // InvalidError is a mistake in an upload. Its text names the remedy.
@@ -125,6 +130,7 @@ func (i Item) Convert(ctx context.Context, upload io.Reader, fitted bool) (c Con
 	if err != nil {
 		return Converted{}, InvalidError{err}
 	}
+	c.Wordmark = r == logoRole && isWordmark(c.Content)
 	if r == accentRole {
 		l := Look{Accent: string(c.Content)}
 		c.Shades = gatewayv1.ColourShades_builder{Fill: l.Fill(), OnFill: l.TextOnFill(), OnLight: l.OnLight(), OnDark: l.OnDark()}.Build()

@@ -15,11 +15,16 @@ type Look struct {
 	Name   string // plain text, which must be escaped in HTML
 	Accent string // "#rrggbb"; "" = the default colour
 	Logo   []byte // an opaque PNG; nil = none
+
+	LogoHasName bool // whether the logo spells out the name
 }
+
+// LogoOnly reports whether the logo takes the place of the name, which then becomes its alternative text.
+func (l Look) LogoOnly() bool { return l.LogoHasName && len(l.Logo) > 0 }
 
 // LookFromProto converts a GetLook response. It drops an invalid colour, so the result is safe to put in a style sheet.
 func LookFromProto(r *gatewayv1.GetLookResponse) Look {
-	l := Look{Name: r.GetName()}
+	l := Look{Name: r.GetName(), LogoHasName: r.GetLogoHasName()}
 	if c, err := parseColour(r.GetAccent()); err == nil {
 		l.Accent = c.String()
 	}

@@ -28,7 +28,9 @@ type savedTeam struct {
 // TeamError is a mistake in one team of an upload.
 type TeamError struct {
 	error
-	Index int
+	Index   int
+	Problem string // "no_name", "long_name" or "taken"
+	Other   string // the team that has taken the name
 }
 
 // parseSavedTeams validates an uploaded list, and gives each new team an id.
@@ -51,7 +53,7 @@ func parseSavedTeams(data []byte) ([]Team, error) {
 		}
 		teams = append(teams, team)
 		if err := checkSavedTeam(teams, owners); err != nil {
-			return nil, TeamError{err, i}
+			return nil, err
 		}
 		if !isID(team.ID) || ids[team.ID] {
 			teams[i].ID = ""
@@ -77,14 +79,15 @@ func checkSavedTeam(teams []Team, owners map[string]int) error {
 	team := teams[last]
 	switch key := teamKey(team.Name); {
 	case key == "":
-		return errors.New("the name has no letters or digits: enter a name, or remove the team")
+		return TeamError{errors.New("the name has no letters or digits: enter a name, or remove the team"), last, "no_name", ""}
 	case utf8.RuneCountInString(team.Name) > maxTeamName || len(key) > maxID-len("-500"):
-		return fmt.Errorf("the name has more than %d characters: shorten it, and add the full name as an alias", maxTeamName)
+		return TeamError{fmt.Errorf("the name has more than %d characters: shorten it, and add the full name as an alias", maxTeamName), last, "long_name", ""}
 	}
 	for _, name := range append([]string{team.Name}, team.Aliases...) {
 		key := teamKey(name)
 		if owner, taken := owners[key]; taken && owner != last {
-			return fmt.Errorf("%.80q also names the team %q: remove or change one of them", name, teams[owner].Name)
+			other := teams[owner].Name
+			return TeamError{fmt.Errorf("%.80q also names the team %q: remove or change one of them", name, other), last, "taken", other}
 		}
 		owners[key] = last
 	}

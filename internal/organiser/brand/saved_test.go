@@ -157,3 +157,35 @@ func FuzzSavedTeams(f *testing.F) {
 		}
 	})
 }
+
+func TestLogoHasName(t *testing.T) {
+	f := newFixture(t, map[string][]byte{"logo.png": asPNG(plain(30, 10, red))})
+	store := f.withStore()
+	want := func(what string, only bool) {
+		t.Helper()
+		if got := f.load().LogoOnly(); got != only {
+			t.Errorf("%s: got %v, want %v", what, got, only)
+		}
+	}
+	want("a wide logo", true)
+	store.put(LogoHasName, true, mustConvert(t, LogoHasName, []byte("false"), false))
+	want("a wide logo without the name", false)
+	store.put(LogoHasName, false, nil)
+	store.put(Logo, true, mustConvert(t, Logo, asPNG(plain(20, 10, red)), false))
+	want("an emblem", false)
+	store.put(LogoHasName, true, mustConvert(t, LogoHasName, []byte("true"), false))
+	want("an emblem with the name", true)
+	store.put(Logo, true, nil)
+	want("no logo", false)
+	if _, err := LogoHasName.Convert(t.Context(), strings.NewReader("yes"), false); !errors.As(err, new(InvalidError)) {
+		t.Errorf("got %v, want an InvalidError", err)
+	}
+}
+
+func TestWithFileTeams(t *testing.T) {
+	f := newFixture(t, map[string][]byte{"teams.csv": []byte("team\nAcme\n")})
+	f.withStore().put(Teams, true, mustConvert(t, Teams, []byte(`[{"name": "Lumen"}]`), false))
+	if saved, file := f.load(), f.WithFileTeams(); saved.TeamOf("Acme") != "" || file.TeamOf("Acme") != "acme" || file.TeamOf("Lumen") != "" {
+		t.Errorf("got the saved teams %v and the file's %v", saved.Teams, file.Teams)
+	}
+}

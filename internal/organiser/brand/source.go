@@ -138,6 +138,7 @@ func (s *Source) refresh() error {
 
 	e := FromRules(r)
 	e.Accent, e.Logo, e.Pictures = string(s.content(accentRole)), s.content(logoRole), map[string][]byte{}
+	e.LogoHasName = logoHasName(e.Logo, s.content(logoNameRole))
 	for _, c := range r.Sports {
 		if picture := s.content(role(c.ID)); picture != nil {
 			e.Pictures[c.ID] = picture
@@ -149,8 +150,8 @@ func (s *Source) refresh() error {
 	}
 	s.description.Store(s.describe(e))
 	old := s.current.Load()
-	if !old.follows(r) || old.Accent != e.Accent || !bytes.Equal(old.Logo, e.Logo) || !maps.EqualFunc(old.Pictures, e.Pictures, bytes.Equal) ||
-		!slices.EqualFunc(old.Teams, e.Teams, Team.equal) {
+	if !old.follows(r) || old.Accent != e.Accent || !bytes.Equal(old.Logo, e.Logo) || old.LogoHasName != e.LogoHasName ||
+		!maps.EqualFunc(old.Pictures, e.Pictures, bytes.Equal) || !slices.EqualFunc(old.Teams, e.Teams, Team.equal) {
 		e.teams = indexTeams(e.Teams)
 		s.current.Store(e)
 	}

@@ -93,10 +93,17 @@ func newLogo(look brand.Look, kind Kind) *logo {
 		factor := min(width/float64(size.Width), height/float64(size.Height))
 		l.Width, l.Height = round(factor*float64(size.Width)), round(factor*float64(size.Height))
 	}
-	if kind == Buttons {
+	switch {
+	case kind == Buttons && look.LogoOnly():
+		shrink(26, 6.6)
+		l.X, l.Y = -l.Width/2, round(-18.9-l.Height/2)
+	case kind == Buttons:
 		shrink(11, 4.3)
 		l.X, l.Y = -l.Width/2, round(-17.3-l.Height/2)
-	} else {
+	case look.LogoOnly(): // centred, and clear of a pin
+		shrink(33, 10.5)
+		l.X, l.Y = round(45-l.Width/2), round(9.25-l.Height/2)
+	default:
 		shrink(24, 9.5)
 		l.X, l.Y = round(85.5-l.Width), round(9.25-l.Height/2)
 	}

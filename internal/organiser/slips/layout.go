@@ -18,6 +18,7 @@ type layout struct {
 
 	Event, Accent string
 	Logo          template.URL
+	LogoOnly      bool
 	Language      string
 	Words         words
 	Sheet         sheet

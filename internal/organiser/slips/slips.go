@@ -86,7 +86,7 @@ func Write(w io.Writer, look brand.Look, paper Paper, language string, slips []S
 	out := bufio.NewWriterSize(w, 64<<10)
 	err := document.Execute(out, &layout{
 		Event: cmp.Or(look.Name, "Pinfold"), Accent: look.OnLight(), Logo: template.URL(look.LogoURI()), //nolint:gosec // a base64 data URI
-		Language: language, Words: text, Sheet: size, Pages: slices.Chunk(slips, PerPage),
+		LogoOnly: look.LogoOnly(), Language: language, Words: text, Sheet: size, Pages: slices.Chunk(slips, PerPage),
 	})
 	if err == nil {
 		err = out.Flush()

@@ -1,6 +1,6 @@
 /** The page "Look and teams". #look?section=teams scrolls to the teams. */
 
-import { refreshBrand } from "../../lib/brand.js";
+import { brand, refreshBrand } from "../../lib/brand.js";
 import { make } from "../../lib/dom.js";
 import consoleWords from "../../words/board/console.js";
 import words from "../../words/board/look.js";
@@ -9,7 +9,7 @@ import { phonePreview } from "../preview.js";
 import { collectiblesCard } from "./look/collectibles.js";
 import { colourForm } from "./look/colour.js";
 import { branding } from "./look/items.js";
-import { pictureControl } from "./look/picture.js";
+import { logoCard } from "./look/logo.js";
 import { teamsCard } from "./look/teams.js";
 
 /**
@@ -28,17 +28,16 @@ export function page(board) {
 	let draft = {};
 	/** @type {Look} */
 	const look = { board, unsaved: new Map(), preview: changes => phone.show(draft = { ...draft, ...changes }), turnTo: phone.turnTo, render };
-	const logo = pictureControl(look, "logo", () => words.theLogo, () => phone.turnTo("join"));
-	const colour = colourForm(look), collectibles = collectiblesCard(look), teams = teamsCard(look);
+	const start = make("p", { className: "lead" }, words.start);
+	const logo = logoCard(look), colour = colourForm(look), collectibles = collectiblesCard(look), teams = teamsCard(look);
 	const content = make("div", { className: "split", hidden: true }, make("div", { className: "stack" },
-		card(words.logo, make("p", { className: "quiet" }, words.logoHint), logo.element),
-		card(words.colour, colour.element), collectibles.element, teams.element), phone.element);
+		start, logo.element, card(words.colour, colour.element), teams.element, collectibles.element), phone.element);
 
 	function render() {
 		if (!board.store.get(branding)) return;
 		content.hidden = false;
 		for (const part of [logo, colour, collectibles, teams]) part.render();
-		look.preview({ logo: look.unsaved.get("logo") });
+		start.hidden = !!brand.logo;
 	}
 
 	return {

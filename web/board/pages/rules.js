@@ -8,12 +8,12 @@ import { editor } from "../editor.js";
 import { announce, callout, pageHeader } from "../parts.js";
 import { phonePreview } from "../preview.js";
 import { previewDraft, rulesForm } from "./rules/form.js";
-import { confirmChange, reviewOf, staffWarning } from "./rules/review.js";
+import { confirmChange, mailWarning, reviewOf, staffWarning } from "./rules/review.js";
 import { setupCard } from "./rules/setup.js";
 
 /** @param {import("../router.js").Board} board @returns {import("../router.js").Page} */
 export function page(board) {
-	const { api, store, may } = board, preview = phonePreview(board), { fields, layout, checkComplete, explain } = rulesForm(board);
+	const { api, store, may } = board, preview = phonePreview(board), { fields, layout, checkComplete, explain, adapt } = rulesForm(board);
 	const rules = editor(board, {
 		name: "rules", fields, layout, saveLabel: words.review,
 		read() {
@@ -21,8 +21,11 @@ export function page(board) {
 			// The editor compares JSON, so the keys must be in the order of the list's own values.
 			return form && { version, values: { ...form, collectibles: form.collectibles.map(({ id, name, japanese, french }) => ({ id, name, japanese, french })) } };
 		},
-		changed: form => preview.show(previewDraft(/** @type {import("./rules/form.js").RulesForm} */ (form))),
-		async save(form, version) {
+		changed: form => {
+			adapt();
+			preview.show(previewDraft(/** @type {import("./rules/form.js").RulesForm} */ (form)));
+		},
+		async save(form, version, askOnce) {
 			checkComplete();
 			if (!rules.isEdited()) {
 				announce(words.nothingChanged);
@@ -38,16 +41,22 @@ export function page(board) {
 			if (!plan.differences.length) return true; // only the spelling of a value differs
 			// The editor's note about another organiser's changes may be out of view.
 			const conflict = /** @type {HTMLElement | undefined} */ (rules.element.querySelector(".callout")?.cloneNode(true));
-			if (!await confirmChange(board, words.review, words.apply, [...conflict ? [conflict] : [], ...reviewOf(plan), ...staffWarning(board, plan)])) return false;
+			const review = [...conflict ? [conflict] : [], ...reviewOf(plan), ...await mailWarning(board, plan), ...staffWarning(board, plan)];
+			if (!await askOnce([plan.differences, plan.consequences.map(({ code }) => code)], () => confirmChange(board, words.review, words.apply, review))) return false;
 			await change(false);
 			await refreshBrand();
 			return true;
 		},
 	});
-	const content = make("div", { className: "stack" }, !may("direct") && callout("info", make("p", {}, words.mayNotApply)), rules.element, setupCard(board, rules.isEdited));
+	const start = make("p", { className: "lead", hidden: true }, words.start);
+	const content = make("div", { className: "stack" }, may("direct") ? start : callout("info", make("p", {}, words.mayNotApply)), rules.element, setupCard(board, rules.isEdited));
 	return {
 		element: make("div", { className: "rules-page" }, pageHeader(consoleWords.pages.rules), make("div", { className: "split" }, content, preview.element)),
 		needs: ["RulesService/GetRulesForm"],
-		render: rules.render,
+		render() {
+			const form = store.get("RulesService/GetRulesForm")?.form;
+			start.hidden = !form || !!(form.firstDay || form.lastDay);
+			rules.render();
+		},
 	};
 }

@@ -18,6 +18,7 @@ import words from "../../words/board/preview.js";
  * @typedef {object} Setup
  * @property {string} name
  * @property {string} logo its URL, or ""
+ * @property {boolean} logoHasName
  * @property {number[]} medals the friends that bronze, silver and gold need
  * @property {number} friendsPerCollectible
  * @property {number} starterCollectibles
@@ -60,7 +61,8 @@ function layout(body, tab, section, update) {
 	const links = tabs.map(name => make("a", { href: `#${name}`, ariaCurrent: name === tab ? "page" : null }, companion.views[name]));
 	body.replaceChildren(heading, make("header", { hidden: !tab }, make("nav", {}, ...links)), make("main", {}, section));
 	return (setup, spotlight) => {
-		fill(heading, [setup.name, setup.logo], () => [...setup.logo ? [make("img", { src: setup.logo, alt: "" })] : [], make("bdi", {}, setup.name)]);
+		const { name, logo: src } = setup, alone = !!src && setup.logoHasName;
+		fill(heading, [name, src, alone], () => [...src ? [make("img", { src, alt: alone ? name : "" })] : [], make("bdi", { hidden: alone }, name)]);
 		update(setup, spotlight);
 	};
 }

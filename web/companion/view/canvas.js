@@ -108,14 +108,16 @@ export const loadLogo = src => new Promise(resolve => {
 });
 
 /**
- * Draws an event's logo and name side by side, centred on a point.
- * @param {Pen} pen @param {string} name @param {HTMLImageElement | undefined} logo @param {number} x @param {number} y @param {TextStyle} style
+ * Draws an event's logo and name side by side, centred on a point. A logo that contains the name is drawn alone.
+ * @param {Pen} pen @param {{ name: string, logoHasName?: boolean }} event @param {HTMLImageElement | undefined} logo
+ * @param {number} x @param {number} y @param {TextStyle} style
  */
-export function drawEvent(pen, name, logo, x, y, style) {
-	const scale = logo ? Math.min(1.53 * style.size / logo.height, 0.285 * style.width / logo.width) : 0, w = scale * (logo?.width ?? 0), h = scale * (logo?.height ?? 0);
-	const indent = logo ? w + 0.4 * style.size : 0, title = fit(pen, name, { ...style, width: style.width - indent });
-	const left = x - (indent + title.width) / 2;
-	title.draw(left + indent + title.width / 2, y);
+export function drawEvent(pen, { name, logoHasName }, logo, x, y, style) {
+	const alone = logo && logoHasName, [tall, wide] = alone ? [2, 1] : [1.53, 0.285];
+	const scale = logo ? Math.min(tall * style.size / logo.height, wide * style.width / logo.width) : 0, w = scale * (logo?.width ?? 0), h = scale * (logo?.height ?? 0);
+	const indent = logo && !alone ? w + 0.4 * style.size : 0, title = fit(pen, name, { ...style, width: style.width - indent });
+	const left = x - (alone ? w : indent + title.width) / 2;
+	if (!alone) title.draw(left + indent + title.width / 2, y);
 	if (!logo) return;
 	pen.save();
 	pen.beginPath();

@@ -96,7 +96,7 @@ export async function drawRecap(summary, signal) {
 
 	drawSunburst(pen, fill, (headerHeight + pinsBottom) / 2, 760);
 	drawSparkles(pen, corners(headerHeight, pinsBottom - 30));
-	drawEvent(pen, event.name, logo, centre, 88, { size: 60, wrapBelow: 42, width: inner, colour: onFill });
+	drawEvent(pen, event, logo, centre, 88, { size: 60, wrapBelow: 42, width: inner, colour: onFill });
 	drawPanel(pen, fill, panelTop);
 	await drawPins(pen, summary, pinsBottom, signal);
 	if (more) drawMore(pen, more, pinsBottom - 56);

@@ -16,7 +16,7 @@ import { wornDesign } from "./wearing.js";
  * @typedef {{ label: string, value?: string, total?: string, medal?: number }} Figure
  *
  * @typedef {object} Summary
- * @property {Pick<typeof brand, "name" | "logo" | "colours">} event
+ * @property {Pick<typeof brand, "name" | "logo" | "logoHasName" | "colours">} event
  * @property {string} name "" if it is left out
  * @property {string} caption "" once the wearer has collected a pin
  * @property {Pin} own
@@ -55,7 +55,7 @@ export function summarise(visit, named) {
 	// The phone stores only the first page of days.
 	if (steps) figures.push({ value: number(steps), label: days?.nextPageToken ? words.recentSteps({ n: days.days.length }) : words.steps({ n: steps }) });
 	return {
-		event: { name: eventName(visit), logo: brand.logo, colours: brand.colours },
+		event: { name: eventName(visit), logo: brand.logo, logoHasName: brand.logoHasName, colours: brand.colours },
 		name: named ? visit.sharedCard.name : "",
 		caption: friends.length ? "" : words.noPins,
 		own: { design: wornDesign(visit), wearer: visit.app.wearer ?? "" },

@@ -7,6 +7,7 @@ import { qrCode } from "../../lib/qr.js";
  * @typedef {object} Outfit
  * @property {string} event
  * @property {string} [logo]
+ * @property {boolean} [logoHasName]
  * @property {string} name
  * @property {import("../../lib/enamel.js").Pin} pin
  * @property {string} [motif] the URL of the organiser's picture in the pin, so that a new picture causes a redraw

@@ -52,7 +52,7 @@ function drawPlate(pen, top) {
 
 /** The pin above a plate. The code is on the left in every language, so a fingerprint icon can cover only the corner without a finder pattern. @param {Outfit} outfit */
 export async function drawLockScreen(outfit) {
-	const { event, name, pin, medal, link, caption } = outfit, { width, height, left, bottom } = lock, centre = width / 2;
+	const { event, name, pin, medal, link, caption, logoHasName } = outfit, { width, height, left, bottom } = lock, centre = width / 2;
 	const logo = await loadLogo(outfit.logo), pen = createPen(width, height);
 	const padding = 36, codeSide = 372, rowHeight = 116;
 	const start = left + padding + (link ? codeSide + 24 : 0), room = width - left - padding - start, x = start + room / 2;
@@ -61,7 +61,7 @@ export async function drawLockScreen(outfit) {
 	const rows = [];
 	if (link) rows.push(y => fit(pen, caption, { size: 48, wrapBelow: 46, width: room, colour: gold }).draw(x, y));
 	if (medal) rows.push(y => drawMedalRow(pen, outfit, x, y, room));
-	rows.push(y => drawEvent(pen, event, logo, x, y, { size: link ? 36 : 46, wrapBelow: 32, minSize: 24, weight: 600, width: room, colour: pale }));
+	rows.push(y => drawEvent(pen, { name: event, logoHasName }, logo, x, y, { size: link ? 36 : 46, wrapBelow: 32, minSize: 24, weight: 600, width: room, colour: pale }));
 	const bodyHeight = link ? codeSide : rows.length * rowHeight, bodyTop = bottom - padding - bodyHeight, plateTop = bodyTop - (name ? 144 : padding);
 	const size = Math.min(plateTop + 24 - lock.top, 720), y = plateTop + 24 - size / 2;
 

@@ -52,7 +52,7 @@ const wornBadge = visit => whyNoCode(visit) ? undefined : ownBadges(visit)[0]?.i
 function outfitOf(visit, named) {
 	const design = wornDesign(visit), medal = bestMedal(visit), badge = wornBadge(visit);
 	return {
-		event: eventName(visit), logo: brand.logo, name: named ? visit.sharedCard.name : "",
+		event: eventName(visit), logo: brand.logo, logoHasName: brand.logoHasName, name: named ? visit.sharedCard.name : "",
 		pin: { design, wearer: visit.app.wearer ?? "" }, motif: collectible(design?.background)?.picture,
 		medal, medalName: medal ? awardWords.medals[medal] : "",
 		link: badge ? badgeLink(badge) : "", caption: words.scanMe,

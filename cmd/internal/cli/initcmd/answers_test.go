@@ -61,13 +61,16 @@ func TestSize(t *testing.T) {
 
 func TestZone(t *testing.T) {
 	checkAnswers(t, func(s string) (any, error) { return parseZone(s) }, map[string][]string{
-		"Europe/Lisbon":     {"Europe/Lisbon", "europe/lisbon", "Lisbon", `"Europe/Lisbon"`},
-		"America/New_York":  {"new york", "EST", "America/New York"},
-		"America/Sao_Paulo": {"São Paulo"},
-		"Asia/Tokyo":        {"JST", "TOKYO"},
-		"UTC":               {"utc"},
-		"Etc/GMT-2":         {"UTC+2", "+02:00", "GMT +2"},
-		"!want a time zone": {"Atlantis", "Local", "Europe", "../../etc/passwd", "+5:30"},
+		"Europe/Lisbon":                     {"Europe/Lisbon", "europe/lisbon", "Lisbon", `"Europe/Lisbon"`},
+		"America/New_York":                  {"new york", "EST", "America/New York"},
+		"America/Sao_Paulo":                 {"São Paulo"},
+		"Asia/Tokyo":                        {"JST", "TOKYO", "Osaka", "大阪", "東京"},
+		"America/Los_Angeles":               {"San Francisco", "seattle", "Portland"},
+		"Europe/Berlin":                     {"Munich", "München", "Cologne", "ミュンヘン"},
+		"!America/Caracas or Europe/Madrid": {"Valencia"},
+		"UTC":                               {"utc"},
+		"Etc/GMT-2":                         {"UTC+2", "+02:00", "GMT +2"},
+		"!want a time zone":                 {"Atlantis", "Local", "Europe", "../../etc/passwd", "+5:30"},
 	})
 }
 

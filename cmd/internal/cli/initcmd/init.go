@@ -26,7 +26,7 @@ type Command struct {
 	Dir      string `arg:"" help:"Directory for the event's settings and data. It is created if necessary. An existing event is never overwritten." type:"path" placeholder:"DIR"`
 	Name     string `help:"Name of the event, as attendees see it. The default is the name of the directory." env:"-" placeholder:"TEXT"`
 	Dates    string `help:"Days on which taps count, such as '2027-06-01 to 2027-06-03' or '1-3 June 2027'. By default, there is no limit." env:"-" placeholder:"DAYS"`
-	TimeZone string `help:"Time zone of the venue, such as Europe/Lisbon or Tokyo. The default is this machine's time zone." env:"-" placeholder:"ZONE"`
+	TimeZone string `help:"Time zone of the venue, such as Europe/Lisbon, or a large city near it. The default is this machine's time zone." env:"-" placeholder:"ZONE"`
 	Size     string `help:"Expected number of attendees, which scales the medals. The default is 200." env:"-" placeholder:"N"`
 	Address  string `help:"Address that attendees open, such as pins.example.org. Unless you pass --proxy, Pinfold obtains a certificate for it, and you accept the certificate authority's terms of service. The default, localhost, is for a trial on this machine." env:"-" placeholder:"HOST"`
 	Proxy    bool   `help:"A reverse proxy or tunnel on this machine serves HTTPS for --address." env:"-"`

@@ -138,11 +138,12 @@ func TestRulesFormAwards(t *testing.T) {
 	meets(4, 2, "spark cafe-ole wave")
 	has(e.change("collectibles_later", func(f *rulesForm) { f.SetFriendsPerCollectible("50") }), 2, "spark cafe-ole wave")
 
-	e.change("collectibles_sooner, collectibles_removed", func(f *rulesForm) {
+	e.change("collectibles_sooner, collectibles_removed 6", func(f *rulesForm) {
 		f.SetCollectibles(slices.Delete(f.GetCollectibles(), 3, 4))
 		f.SetFriendsPerCollectible("1")
 	})
-	meets(5, 2, "spark cafe-ole wave leaf") // the removed one takes the place of the compass
+	meets(5, 2, "spark cafe-ole wave leaf")                                         // the removed one takes the place of the compass
+	e.change("", func(f *rulesForm) { f.SetCollectibles(f.GetCollectibles()[:3]) }) // nobody has the compass
 }
 
 // TestRulesFormDates checks that joining and tapping then follow what the review said.
@@ -175,6 +176,8 @@ func TestRulesFormDates(t *testing.T) {
 	e.change("opens_now", func(f *rulesForm) { f.SetFirstDay(firstDay) })
 	taps(accepted)
 
+	e.change("", func(f *rulesForm) { f.SetLastDay(dayIn(5)) })
+	e.change("closes_sooner", func(f *rulesForm) { f.SetLastDay(dayIn(2)) })
 	e.change("closes_now 2", func(f *rulesForm) { f.SetLastDay(dayIn(-3)) }) // the default grace period is a week
 	w.Refuses("an invitation", client.NewPin(), links[1], closed)
 	taps(accepted)

@@ -4,7 +4,8 @@ import { brand, collectibleName } from "../../../lib/brand.js";
 import { arrange, make } from "../../../lib/dom.js";
 import { picture } from "../../../lib/face.js";
 import words from "../../../words/board/look.js";
-import { card, pageURL } from "../../parts.js";
+import { foldedCard } from "../../folded.js";
+import { pageURL } from "../../parts.js";
 import { pictureControl } from "./picture.js";
 
 /** @param {import("../look.js").Look} look */
@@ -45,7 +46,7 @@ export function collectiblesCard(look) {
 	}
 
 	return {
-		element: card(words.collectibles, make("p", { className: "quiet" }, words.collectiblesHint), grid, panels,
+		element: foldedCard(words.collectibles, make("p", { className: "quiet" }, words.collectiblesHint), grid, panels,
 			make("a", { href: pageURL("rules"), className: "onward" }, words.editCollectibles)),
 		render,
 	};

@@ -1,10 +1,10 @@
 /** The items of the branding: where each comes from, and saving one. See BrandingService. */
 
 import { brand, collectible, refreshBrand } from "../../../lib/brand.js";
-import { button, make } from "../../../lib/dom.js";
+import { button, fill, make } from "../../../lib/dom.js";
 import words from "../../../words/board/look.js";
 import { fromNow } from "../../dates.js";
-import { announce, staffLabel } from "../../parts.js";
+import { announce, staffLabel, technical } from "../../parts.js";
 
 /**
  * @import { BrandingItem, GetBrandingResponse, Methods } from "../../../lib/messages.js"
@@ -38,6 +38,13 @@ export async function reload({ store }) {
 /** Saves an item. @param {Board} board @param {SaveRequest} request @param {BlobPart} [data] */
 export const save = (board, request, data) => send(board, request, data).finally(() => reload(board));
 
+/** Saves whether the logo contains the name. The last answer wins. @param {Board} board @param {boolean | undefined} answer undefined leaves it to the logo's shape */
+export async function saveLogoHasName(board, answer) {
+	const item = itemIn(await board.api.call(branding), "logo-has-name"), { name, version } = item;
+	if (answer !== undefined) await send(board, { item: name, version }, String(answer));
+	else if (item.saved) await send(board, { item: name, version, change: "BRANDING_CHANGE_RESET" });
+}
+
 /** Focuses an element that is not a control, for example because the pressed button is about to go. @param {HTMLElement} element */
 export function moveFocus(element) {
 	element.tabIndex = -1;
@@ -46,26 +53,28 @@ export function moveFocus(element) {
 }
 
 /**
- * A line that says where an item comes from, with a button that goes back to its file.
+ * A line that says who saved an item, with a button that goes back to its file.
  * @param {Board} board @param {string} name @param {() => string} label
  * @param {() => Promise<boolean>} [confirm]
  */
 export function sourceLine(board, name, label, confirm = async () => true) {
 	const item = () => itemIn(board.store.get(branding), name), text = make("span");
-	const element = make("p", { className: "source" }, text), back = button(words.useFile, async () => {
+	const element = make("div", { className: "source" }, text), back = button(words.useFile, async () => {
 		const { version } = item();
 		if (!await confirm()) return;
 		await save(board, { item: name, version, change: "BRANDING_CHANGE_RESET" });
 		moveFocus(element);
 		announce(words.fileInUse);
 	});
-	element.append(back);
+	const details = make("div");
+	element.append(back, details);
 	return {
 		element,
 		render() {
 			const { saved, file, operator, savedMs } = item(), now = board.store.now();
-			const said = saved ? words.savedBy({ who: staffLabel(board.store, operator), when: fromNow(Math.min(Number(savedMs), now), now) }) + (file && words.overrides({ file })) : file && words.fromFile({ file });
+			const said = saved ? words.savedBy({ who: staffLabel(board.store, operator), when: fromNow(Math.min(Number(savedMs), now), now) }) + (file && ` ${words.overrides}`) : "";
 			if (text.textContent !== said) text.textContent = said;
+			fill(details, file, () => file ? [technical(file)] : []);
 			[element.hidden, back.hidden, back.ariaLabel] = [!said, !(saved && file), `${words.useFile}: ${label()}`];
 		},
 	};

@@ -5,7 +5,7 @@ import words from "../../../words/board/look.js";
 import { announce, callout, progress } from "../../parts.js";
 import { fileButton, imageTypes, uploadable } from "./files.js";
 import { branding, itemIn, reload, send } from "./items.js";
-import { explain } from "./picture.js";
+import { explainFully } from "./picture.js";
 import { nameKey } from "./team-list.js";
 
 /** @param {import("../../router.js").Board} board */
@@ -18,8 +18,8 @@ export function teamPictures(board) {
 		for (const [i, file] of files.entries()) {
 			const id = ids.get(nameKey(file.name.replace(/\.[^.]*$/, ""))), item = `team/${id}`;
 			working.show(words.savingPictures({ n: i + 1, all: files.length }), i / files.length);
-			const problem = id ? await send(board, { item, version: itemIn(all, item).version }, await uploadable(file)).then(() => "", error => explain(error, item)) : words.matchesNoTeam;
-			if (problem) problems.push(make("li", {}, `${file.name}: ${problem}`));
+			const problem = id ? await send(board, { item, version: itemIn(all, item).version }, await uploadable(file)).then(() => [], error => explainFully(error, item)) : [words.matchesNoTeam];
+			if (problem.length) problems.push(make("li", {}, make("bdi", {}, file.name), ": ", ...problem));
 		}
 		await reload(board);
 		working.show("");

@@ -6,8 +6,9 @@ import consoleWords from "../../../words/board/console.js";
 import words from "../../../words/board/look.js";
 import { editor } from "../../editor.js";
 import { FieldErrors } from "../../field.js";
-import { actions, callout, card, linkButton, pageURL } from "../../parts.js";
+import { actions, callout, card, linkButton, more, pageURL } from "../../parts.js";
 import { branding, imageOf, itemIn, moveFocus, save, sourceLine } from "./items.js";
+import { confirmLosses, describeLosses, teamLosses } from "./losses.js";
 import { explain } from "./picture.js";
 import { teamImport } from "./team-import.js";
 import { previewID, rowOf, splitAliases, teamList, withAliases } from "./team-list.js";
@@ -28,7 +29,8 @@ export function teamsCard(look) {
 	let countedFor = "", allMisses = false;
 	const importer = teamImport(board, () => list.get(), change), pictures = teamPictures(board);
 	const list = teamList(look, id => counts.get(id), [importer.button, pictures.button]);
-	const source = sourceLine(board, "teams", () => words.theTeams, () => confirmDanger(words.useFileAsk, [words.useFileMeans], words.useFile, consoleWords.cancel));
+	const source = sourceLine(board, "teams", () => words.theTeams, async () =>
+		confirmDanger(words.useFileAsk, [words.useFileMeans, ...describeLosses(await teamLosses(board, undefined))], words.useFile, consoleWords.cancel));
 	const tooLarge = callout("warning", make("p", {}, words.listTooLarge));
 	const form = editor(board, {
 		name: "look-teams", fields: { teams: list }, saveLabel: words.saveTeams,
@@ -37,10 +39,18 @@ export function teamsCard(look) {
 			return all && { version: itemIn(all, "teams").version, values: { teams: all.teams.map(rowOf) } };
 		},
 		changed: preview,
-		async save(values, version) {
+		async save(values, version, askOnce) {
 			const rows = /** @type {Row[]} */ (values.teams), filled = rows.filter(row => (row.id + row.name + row.aliases).trim());
+			const json = JSON.stringify(filled.map(row => ({ ...row, aliases: splitAliases(row.aliases) })));
 			try {
-				await save(board, { item: "teams", version }, JSON.stringify(filled.map(row => ({ ...row, aliases: splitAliases(row.aliases) }))));
+				const losses = await teamLosses(board, json);
+				if (losses.length) {
+					// A list that is out of date would seem to remove the teams that someone else has added.
+					await store.refresh([branding]);
+					if (itemIn(store.get(branding), "teams").version !== version) throw new Refused({ code: "failed_precondition", reason: "STALE" });
+					if (!await askOnce(losses.map(({ name, members: n }) => [name, n]).sort(), () => confirmLosses(losses))) return false;
+				}
+				return await save(board, { item: "teams", version }, json);
 			} catch (error) {
 				if (!(error instanceof Refused && error.metadata.field)) throw error;
 				list.blame(rows.indexOf(filled[Number(error.metadata.team)]));
@@ -49,7 +59,8 @@ export function teamsCard(look) {
 		},
 	});
 	const editing = make("div", {}, form.element);
-	const element = card(words.teams, make("p", { className: "quiet" }, words.teamsHint), advice, tooLarge, editing, pictures.element, importer.element, source.element);
+	const element = card(words.teams, make("p", { className: "quiet" }, words.teamsHint), advice, tooLarge, editing, pictures.element, importer.element, source.element,
+		more("", make("p", {}, words.teamsHelp)));
 
 	function preview() {
 		look.preview({ teams: list.get().filter(row => row.name.trim()).map(row =>

@@ -3,12 +3,15 @@
 import { persist, Refused } from "../../../lib/api.js";
 import { brand, refreshBrand } from "../../../lib/brand.js";
 import { fromBase64, toBase64 } from "../../../lib/bytes.js";
-import { branding, imageOf, itemIn, reload, removal, send } from "./items.js";
+import words from "../../../words/board/look.js";
+import { branding, imageOf, itemIn, reload, removal, saveLogoHasName, send } from "./items.js";
+import { describeLosses, teamLosses } from "./losses.js";
 
 /**
  * @typedef {object} ExportedLook Images are in base64. "" means that the event has no such item.
  * @property {string} colour
  * @property {string} logo
+ * @property {boolean} [logoHasName] if it is missing, the logo's shape decides
  * @property {Record<string, string>} pictures by the ids of the collectibles that have one
  * @property {{ id: string, name: string, aliases: string[], picture: string }[]} teams
  */
@@ -34,7 +37,7 @@ const unavailable = () => new Refused({ code: "unavailable" });
 /** Returns everything that is in effect, whether it is saved or comes from files. @param {import("../../router.js").Board} board @returns {Promise<ExportedLook>} */
 export async function exportLook({ api }) {
 	const { colour, teams, aliasesOmitted } = await api.call(branding);
-	if (aliasesOmitted) throw new Error("The team list has more than 1 MiB of aliases, so it cannot be exported.");
+	if (aliasesOmitted) throw new Error(words.listTooLarge);
 	if (!await refreshBrand()) throw unavailable();
 	const ids = brand.collectibles.map(({ id }) => id), items = ["logo", ...ids.map(id => `picture/${id}`), ...teams.map(({ id }) => `team/${id}`)];
 	/** @type {Map<string, string>} */
@@ -48,9 +51,19 @@ export async function exportLook({ api }) {
 	});
 	const image = (/** @type {string} */ item) => images.get(item) ?? "";
 	return {
-		colour, logo: image("logo"), pictures: Object.fromEntries(ids.map(id => [id, image(`picture/${id}`)]).filter(([, picture]) => picture)),
+		colour, logo: image("logo"), ...brand.logo && { logoHasName: !!brand.logoHasName },
+		pictures: Object.fromEntries(ids.map(id => [id, image(`picture/${id}`)]).filter(([, picture]) => picture)),
 		teams: teams.map(({ id, name, aliases }) => ({ id, name, aliases, picture: image(`team/${id}`) })),
 	};
+}
+
+const listOf = (/** @type {ExportedLook["teams"]} */ teams) => JSON.stringify(teams.map(({ id, name, aliases }) => ({ id, name, aliases })));
+
+/** Says what attendees lose if this look is imported. @param {import("../../router.js").Board} board @param {ExportedLook} data */
+export async function lossesOfLook(board, { logo = "", pictures = {}, teams = [] }) {
+	const [losses] = await Promise.all([teamLosses(board, listOf(teams)), refreshBrand()]), pictured = new Set(teams.filter(team => team.picture).map(team => team.id));
+	const n = brand.collectibles.filter(({ id, picture }) => picture && !pictures[id]).length + (brand.teams ?? []).filter(({ id, picture }) => picture && !pictured.has(id)).length;
+	return [...describeLosses(losses), ...brand.logo && !logo ? [words.logoLoss] : [], ...n ? [words.picturesLoss({ n })] : []];
 }
 
 /**
@@ -58,7 +71,7 @@ export async function exportLook({ api }) {
  * first, because they decide which collectibles lose a picture.
  * @param {import("../../router.js").Board} board @param {ExportedLook} data @param {(done: number, total: number) => void} [progress]
  */
-export async function importLook(board, { colour = "", logo = "", pictures = {}, teams = [] }, progress = () => {}) {
+export async function importLook(board, { colour = "", logo = "", logoHasName, pictures = {}, teams = [] }, progress = () => {}) {
 	/** @template T @param {(signal: AbortSignal) => Promise<T>} work */
 	function patiently(work) {
 		const signal = AbortSignal.any([board.operator.ended, AbortSignal.timeout(patienceMs)]);
@@ -67,20 +80,22 @@ export async function importLook(board, { colour = "", logo = "", pictures = {},
 	const load = () => patiently(signal => board.api.call(branding, {}, signal));
 	const bytes = (/** @type {string} */ base64) => base64 && /** @type {BlobPart} */ (fromBase64(base64));
 	try {
-		const list = JSON.stringify(teams.map(({ id, name, aliases }) => ({ id, name, aliases }))), { version } = itemIn(await load(), "teams");
+		const list = listOf(teams), { version } = itemIn(await load(), "teams");
 		const saved = await patiently(signal => send(board, { item: "teams", version }, list, signal));
 		const all = await load(); // the teams decide which files are pictures
 		/** @type {Map<string, BlobPart>} */
-		const values = new Map(all.items.filter(({ name }) => name !== "teams").map(({ name }) => [name, ""]));
+		const values = new Map(all.items.filter(({ name }) => name !== "teams" && name !== "logo-has-name").map(({ name }) => [name, ""]));
 		values.set("colour", colour).set("logo", bytes(logo));
 		for (const [id, picture] of Object.entries(pictures)) values.set(`picture/${id}`, bytes(picture));
 		for (const [i, { id }] of saved.teams.entries()) if (teams[i].picture) values.set(`team/${id}`, bytes(teams[i].picture));
-		let done = 0;
+		let done = 0, guess = false;
 		await inParallel([...values], async ([name, value]) => {
 			const item = itemIn(all, name);
-			await patiently(signal => send(board, { item: name, version: item.version, fitted: true, ...!value && { change: removal(item) } }, value, signal));
+			const response = await patiently(signal => send(board, { item: name, version: item.version, fitted: true, ...!value && { change: removal(item) } }, value, signal));
+			guess ||= !!response.logoHasName;
 			progress(++done, values.size);
 		});
+		await patiently(() => saveLogoHasName(board, logoHasName === !guess ? logoHasName : undefined));
 	} finally {
 		await reload(board);
 	}

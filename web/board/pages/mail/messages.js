@@ -87,7 +87,7 @@ export function messagesCard(board) {
 	function update() {
 		for (const [i, kind] of kinds.entries()) [panes[i].hidden, switches[i].ariaPressed] = [kind !== shown, String(kind === shown)];
 		restore.hidden = isDefault(shown, defaults(language.value));
-		const request = { messages: messagesOf(form.values()), reminder: shown === "reminder" }, key = JSON.stringify([request, brand.name, brand.logo]);
+		const request = { messages: messagesOf(form.values()), reminder: shown === "reminder" }, key = JSON.stringify([request, brand.name, brand.logo, brand.logoHasName]);
 		if (form.element.hidden || key === previewed) return;
 		clearTimeout(timer);
 		timer = setTimeout(() => preview(request, key), previewed ? typingMs : 0);

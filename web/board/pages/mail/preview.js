@@ -1,6 +1,6 @@
 /** Draws a sample like internal/organiser/letter/letter.html. The content security policy forbids showing that HTML itself. */
 
-import { brand } from "../../../lib/brand.js";
+import { brand, logoOnly } from "../../../lib/brand.js";
 import { make } from "../../../lib/dom.js";
 import { qrCode } from "../../../lib/qr.js";
 import { languages } from "../../../lib/words.js";
@@ -15,8 +15,8 @@ const paragraph = ({ spans }) => make("p", {}, ...spans.map(({ text, isLink }) =
 export const drawSample = (sample, lang) => [
 	make("p", { className: "mail-subject", lang, dir: languages[lang]?.direction ?? "auto" }, sample.subject),
 	make("div", { className: "mail-letter", lang, dir: languages[lang]?.direction ?? "auto" },
-		!!brand.logo && make("img", { src: brand.logo, alt: "" }),
-		make("p", { className: "mail-event", dir: "auto" }, sample.event),
+		!!brand.logo && make("img", { src: brand.logo, alt: logoOnly() ? sample.event : "" }),
+		!logoOnly() && make("p", { className: "mail-event", dir: "auto" }, sample.event),
 		...sample.before.map(paragraph),
 		make("div", { className: "mail-ticket" },
 			make("div", {},

@@ -1,6 +1,6 @@
 /** The poster. All its sizes are relative to its width, so the preview and the print look the same. */
 
-import { brand } from "../../../lib/brand.js";
+import { brand, logoOnly } from "../../../lib/brand.js";
 import { grouped, parseCode } from "../../../lib/code.js";
 import { fill, make } from "../../../lib/dom.js";
 import { drawPin } from "../../../lib/enamel.js";
@@ -25,7 +25,7 @@ export function sheet() {
 		const title = make("p", {}, make("bdi", {}, name));
 		title.style.setProperty("--length", String(name.length + (name.match(/[\u2e80-\uffef]/g)?.length ?? 0))); // CJK is twice as wide
 		return [
-			make("div", { className: "poster-head" }, !!brand.logo && make("img", { src: brand.logo, alt: "" }), title),
+			make("div", { className: "poster-head" }, !!brand.logo && make("img", { src: brand.logo, alt: logoOnly() ? name : "" }), !logoOnly() && title),
 			make("p", { className: "poster-call" }, words.call),
 			make("div", { className: "poster-code" }, link ? qrCode(link, words.qr) : make("p", {}, words.noCode), ...pins),
 			make("ol", {}, ...words.steps.map(step => make("li", {}, step))),
@@ -40,7 +40,7 @@ export function sheet() {
 		/** @param {string} link "" shows a sample without a QR code @param {string} language */
 		show(link, language) {
 			[element.lang, element.dir] = [language, languages[language].direction];
-			fill(element, [link, language, brand.name, brand.logo], () => [make("div", {}, ...layOut(link, language))]);
+			fill(element, [link, language, brand.name, brand.logo, logoOnly()], () => [make("div", {}, ...layOut(link, language))]);
 		},
 	};
 }

@@ -7,6 +7,7 @@ import { lang } from "../../../lib/words.js";
 import consoleWords from "../../../words/board/console.js";
 import words from "../../../words/board/rules.js";
 import { field } from "../../field.js";
+import { same } from "../../merge.js";
 import { actions } from "../../parts.js";
 
 /** @typedef {import("../../../lib/messages.js").RulesCollectible} Collectible */
@@ -113,9 +114,13 @@ export function collectibleList({ api }) {
 	return {
 		element, label: words.labels.collectibles,
 		get: () => rows.map(row => row.get()),
-		/** @param {Collectible[]} values */
+		/** Unchanged rows keep their elements, and so the focus. @param {Collectible[]} values */
 		set(values) {
-			rows = values.map(create);
+			const before = [...rows];
+			rows = values.map(value => {
+				const at = before.findIndex(row => same(row.get(), value));
+				return at < 0 ? create(value) : before.splice(at, 1)[0];
+			});
 			draw();
 		},
 		/** @param {string} text "" also clears the marks */

@@ -5,12 +5,12 @@ import { lang } from "../../../lib/words.js";
 import consoleWords from "../../../words/board/console.js";
 import words from "../../../words/board/rules.js";
 import { formatLocal } from "../../dates.js";
-import { callout, chip, count } from "../../parts.js";
+import { callout, chip, count, technical } from "../../parts.js";
 
 const { cancel, close } = consoleWords;
 
 /** The consequences that take something from attendees, or that are probably not intended. */
-const serious = ["closes_now", "uploads_end", "pauses", "qr_off", "collectibles_removed", "translation_kept"];
+const serious = ["closes_now", "closes_sooner", "uploads_end", "pauses", "qr_off", "collectibles_removed", "translation_kept"];
 
 /** @param {string} field @param {string} value */
 function describeValue(field, value) {
@@ -39,10 +39,11 @@ function differenceList(differences) {
 
 /** @param {import("../../../lib/messages.js").RulesConsequence} consequence */
 function consequenceCallout({ code, medal, count: n }) {
-	const text = words.consequences[/** @type {keyof typeof words.consequences} */ (code)] ?? code;
+	const text = words.consequences[/** @type {keyof typeof words.consequences} */ (code)];
 	const counted = words.counts[/** @type {keyof typeof words.counts} */ (code)];
 	return callout(serious.includes(code) ? "warning" : "info",
-		make("p", {}, medal && make("strong", {}, words.labels[/** @type {"bronze" | "silver" | "gold"} */ (medal)], words.colon), text),
+		make("p", {}, medal && make("strong", {}, words.labels[/** @type {"bronze" | "silver" | "gold"} */ (medal)], words.colon), text ?? words.otherEffect),
+		!text && technical(code),
 		n > 0 && counted && make("p", {}, chip(counted + words.colon + count(n))));
 }
 
@@ -52,6 +53,15 @@ export const reviewOf = ({ differences, consequences }) => [
 	...consequences.length ? [make("h3", {}, words.whatHappens),
 		...consequences.toSorted((a, b) => Number(serious.includes(b.code)) - Number(serious.includes(a.code))).map(consequenceCallout)] : [],
 ];
+
+/** Says that closing sends the contacts mail. @param {import("../../router.js").Board} board @param {import("../../../lib/messages.js").ChangeRulesResponse} plan */
+export async function mailWarning({ api }, { consequences }) {
+	const [closes, reopens] = ["closes_now", "reopens"].map(wanted => consequences.some(({ code }) => code === wanted));
+	if (!closes && !reopens) return [];
+	const mail = await api.call("AttendeeMailService/GetAttendeeMail").catch(() => undefined), n = mail?.contactsChosen ?? 0; // the warning needs no count
+	if (reopens) return mail?.contactsSent ? [callout("info", make("p", {}, words.contactsMailAgain))] : [];
+	return [callout("warning", make("p", {}, words.contactsMail), n > 0 && make("p", {}, chip(words.contactsChosen + words.colon + count(n))))];
+}
 
 /** Warns that a new time zone does not move the end of anyone's access. @param {import("../../router.js").Board} board @param {import("../../../lib/messages.js").ChangeRulesResponse} plan */
 export function staffWarning({ store }, { differences }) {

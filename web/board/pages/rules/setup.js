@@ -3,11 +3,12 @@
 import { Refused } from "../../../lib/api.js";
 import { refreshBrand } from "../../../lib/brand.js";
 import { button, make, save } from "../../../lib/dom.js";
+import lookWords from "../../../words/board/look.js";
 import words from "../../../words/board/rules.js";
 import { describeError } from "../../desk/action.js";
 import { loadDraft, saveDraft } from "../../drafts.js";
-import { actions, announce, callout, card, progress } from "../../parts.js";
-import { exportLook, importLook } from "../look/transfer.js";
+import { actions, announce, callout, card, more, progress, technical } from "../../parts.js";
+import { exportLook, importLook, lossesOfLook } from "../look/transfer.js";
 import { exportMail, importMail } from "../mail/transfer.js";
 import { describeProblem } from "./form.js";
 import { confirmChange, reviewOf } from "./review.js";
@@ -36,15 +37,23 @@ async function readSetup(file) {
 	}
 	if (setup?.format !== format) throw new Error(words.setup.wrongFile);
 	if (setup.version > version) throw new Error(words.setup.newer);
-	const complete = setup.version === version && setup.look instanceof Object && "mail" in setup && typeof setup.rules?.name === "string" && loaded.every(key => setup.rules[key] != null);
+	const complete = setup.version === version && setup.look instanceof Object && (setup.look.teams ?? []).every?.((/** @type {unknown} */ team) => team instanceof Object)
+		&& "mail" in setup && typeof setup.rules?.name === "string" && loaded.every(key => setup.rules[key] != null);
 	if (!complete) throw new Error(words.setup.corrupt);
 	return setup;
+}
+
+/** @param {unknown} error */
+function explain(error) {
+	if (!(error instanceof Refused) || error.passes) return [describeError(error)];
+	if (error.reason === "STALE") return [words.setup.stale];
+	return [{ MALFORMED: words.setup.corrupt, UPLOAD_TOO_LARGE: lookWords.full }[error.reason] ?? words.setup.refused, technical(error.message)];
 }
 
 /** @param {import("../../router.js").Board} board @param {() => boolean} isEdited whether the rules' form has unsaved edits */
 export function setupCard(board, isEdited) {
 	const { api, store, operator: { games } } = board, working = progress();
-	const failure = make("p", { className: "error", role: "alert" }), interrupted = make("div");
+	const failure = make("div", { className: "error", role: "alert" }), interrupted = make("div");
 	const picker = make("input", { type: "file", id: "setup-file", accept: ".json,application/json", hidden: true });
 	let busy = false;
 
@@ -52,7 +61,7 @@ export function setupCard(board, isEdited) {
 	async function run(job) {
 		if (busy) return;
 		[busy, failure.textContent] = [true, ""];
-		await job().catch(error => void (failure.textContent = error instanceof Refused && error.reason === "STALE" ? words.setup.stale : describeError(error)));
+		await job().catch(error => failure.append(...explain(error)));
 		busy = false;
 		working.show("");
 		showInterrupted();
@@ -89,10 +98,12 @@ export function setupCard(board, isEdited) {
 		const { rules, look, mail } = await readSetup(file), current = await api.call("RulesService/GetRulesForm");
 		const form = { ...current.form, ...Object.fromEntries(loaded.map(key => [key, rules[key]])) };
 		const plan = await changeRules(form, current.version, true), takeName = make("input", { type: "checkbox" });
+		const losses = await lossesOfLook(board, look);
 		working.show("");
 		if (!await confirmChange(board, words.setup.load, words.setup.replace, [
 			make("p", {}, words.setup.replaces({ name: rules.name })),
 			make("label", { className: "check", hidden: rules.name === form.name }, takeName, words.setup.takeName({ name: rules.name })),
+			...losses.length ? [callout("warning", ...losses.map(text => make("p", {}, text)))] : [],
 			...reviewOf(plan),
 		])) return;
 
@@ -115,6 +126,7 @@ export function setupCard(board, isEdited) {
 		picker.value = ""; // so that the same file can be chosen again
 	});
 	showInterrupted();
-	return card(words.setup.title, make("p", { className: "quiet" }, words.setup.about), interrupted,
-		actions(button(words.setup.download, () => run(download)), button(words.setup.load, () => busy || picker.click()), picker), working.element, failure);
+	return card(words.setup.title, interrupted,
+		actions(button(words.setup.download, () => run(download)), button(words.setup.load, () => busy || picker.click()), picker), working.element, failure,
+		more("", make("p", {}, words.setup.about)));
 }

@@ -90,12 +90,21 @@ func (h *Handler) save(ctx context.Context, item brand.Item, req *gatewayv1.Save
 	if err != nil {
 		return nil, err
 	}
-	response := gatewayv1.SaveBrandingResponse_builder{Shades: c.Shades, Teams: c.Teams}.Build()
+	response := gatewayv1.SaveBrandingResponse_builder{Shades: c.Shades, Teams: c.Teams, LogoHasName: c.Wordmark}.Build()
 	if req.GetDryRun() {
-		if item != brand.Colour && item != brand.Teams {
+		if item.IsImage() {
 			response.SetImage(c.Content)
 		}
-		return response, nil
+		if item != brand.Teams {
+			return response, nil
+		}
+		next := brand.WithTeams(c)
+		if req.GetChange() == gatewayv1.BrandingChange_BRANDING_CHANGE_RESET {
+			next = h.Brand.WithFileTeams()
+		}
+		losses, err := h.teamLosses(ctx, next)
+		response.SetLosses(losses)
+		return response, err
 	}
 	s := settingstore.Setting{
 		Name: core.BrandingPrefix + string(item), Version: req.GetVersion(), Saved: req.GetChange() != gatewayv1.BrandingChange_BRANDING_CHANGE_RESET,
@@ -135,7 +144,7 @@ func (h *Handler) resetUnused(ctx context.Context, except brand.Item, operator s
 func saveError(ctx context.Context, item brand.Item, err error) error {
 	metadata := map[string]string{"field": string(item)}
 	if team, ok := errors.AsType[brand.TeamError](err); ok {
-		metadata["team"] = strconv.Itoa(team.Index)
+		metadata["team"], metadata["problem"], metadata["other"] = strconv.Itoa(team.Index), team.Problem, team.Other
 	}
 	switch {
 	case errors.As(err, new(brand.InvalidError)):

@@ -3,12 +3,16 @@ package rulesform
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/roster"
+	"pinfold/internal/storage/view"
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/invitationstore"
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
+	"pinfold/services/gateway/internal/core/backend"
 	"pinfold/services/gateway/internal/core/lifecycle"
 	"pinfold/services/gateway/internal/core/rpcerr"
 )
@@ -23,16 +27,22 @@ type census struct {
 	counted     bool // whether the next two are known
 	// By medal, from bronze to gold: its holders, and the wearers whose friends are enough only under the new rules.
 	holders, qualified [3]int
+
+	ownersCounted bool
+	owners        int // of any removed background
 }
 
 func thresholds(m fact.Thresholds) [3]uint32 { return [3]uint32{m.Bronze, m.Silver, m.Gold} }
 
-func (h *Handler) census(ctx context.Context, old current, next fact.Thresholds) census {
+func (h *Handler) census(ctx context.Context, old current, next fact.Rules) census {
 	c := census{anyJoined: old.anyJoined}
 	if invited, joined, err := invitationstore.Counts(h.Vault); err == nil {
 		c.unusedLinks = max(invited-joined, 0)
 	}
-	if old.Medals == next {
+	if removed := missingFrom(old.Sports, next.Sports); len(removed) > 0 {
+		c.owners, c.ownersCounted = h.countOwners(ctx, removed)
+	}
+	if old.Medals == next.Medals {
 		return c
 	}
 	ctx, cancel := context.WithTimeout(ctx, censusTimeout)
@@ -42,9 +52,33 @@ func (h *Handler) census(ctx context.Context, old current, next fact.Thresholds)
 		return c
 	}
 	c.holders = [3]int{int(totals.GetBronze()), int(totals.GetSilver()), int(totals.GetGold())}
-	c.qualified, err = h.countQualified(ctx, thresholds(old.Medals), thresholds(next))
+	c.qualified, err = h.countQualified(ctx, thresholds(old.Medals), thresholds(next.Medals))
 	c.counted = err == nil
 	return c
+}
+
+// countOwners counts the wearers who have any of the backgrounds. The rewards service has no such total, so it reads each wearer's awards.
+func (h *Handler) countOwners(ctx context.Context, backgrounds []fact.Sport) (owners int, counted bool) {
+	ctx, cancel := context.WithTimeout(ctx, censusTimeout)
+	defer cancel()
+	var wearers []fact.WearerID
+	var seq fact.Seq
+	if h.Runner.Query(func(at fact.Seq, r view.Reader) error {
+		seq, wearers = at, roster.Present(r)
+		return nil
+	}) != nil {
+		return 0, false
+	}
+	for _, w := range wearers {
+		awards, err := h.Services.Rewards.GetAwards(ctx, rewardsv1.GetAwardsRequest_builder{Wearer: w.String(), MinSeq: uint64(seq)}.Build())
+		if err != nil {
+			return 0, false
+		}
+		if slices.ContainsFunc(backgrounds, func(s fact.Sport) bool { return backend.HasBackground(awards, s.ID) }) {
+			owners++
+		}
+	}
+	return owners, true
 }
 
 // countQualified reads the leaderboard down to the lowest lowered threshold.

@@ -47,6 +47,7 @@ func (c *change) schedule() {
 	wasClosed, closed := isClosed(old, now), isClosed(next, now)
 	wasOpen, early := !wasClosed && now >= old.Opens, now < next.Opens
 	c.addIf(!wasClosed && closed, "closes_now", c.unusedLinks)
+	c.addIf(!closed && next.Closes != 0 && next.Closes < old.Closes && (c.anyJoined || c.unusedLinks > 0), "closes_sooner", 0)
 	c.addIf(!isOver(old, now) && isOver(next, now), "uploads_end", 0)
 	c.addIf(isOver(old, now) && closed && !isOver(next, now), "uploads_resume", 0)
 	c.addIf(wasClosed && !closed, "reopens", c.unusedLinks)
@@ -79,7 +80,7 @@ func (c *change) awards() {
 		staying := alsoIn(old.Sports, next.Sports)
 		c.addIf(!slices.EqualFunc(staying, next.Sports[:len(staying)], sameID), "collectibles_reordered", 0)
 	}
-	c.addIf(len(alsoIn(old.Sports, next.Sports)) < len(old.Sports), "collectibles_removed", 0)
+	c.addIf(len(missingFrom(old.Sports, next.Sports)) > 0 && (c.owners > 0 || !c.ownersCounted), "collectibles_removed", c.owners)
 }
 
 // unlocksSooner reports whether some number of friends earns more collectibles under b than under a.

@@ -59,6 +59,14 @@ func alsoIn(sports, other []fact.Sport) []fact.Sport {
 	})
 }
 
+// missingFrom returns the sports whose ids the other list lacks.
+func missingFrom(sports, other []fact.Sport) []fact.Sport {
+	return slices.DeleteFunc(slices.Clone(sports), func(s fact.Sport) bool {
+		_, found := findSport(other, s.ID)
+		return found
+	})
+}
+
 func sameID(a, b fact.Sport) bool { return a.ID == b.ID }
 
 func isReordered(old, next []fact.Sport) bool {

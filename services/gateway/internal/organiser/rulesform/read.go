@@ -2,6 +2,7 @@ package rulesform
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"hash/crc32"
 	"math"
@@ -115,7 +116,8 @@ func (p *problems) schedule(r *named, f, was *gatewayv1.RulesForm) {
 		r.Zone, err = rules.ZoneNamed(r.zone)
 	}
 	if err != nil {
-		p.add("timeZone", "bad_zone")
+		city, _ := errors.AsType[typed.AmbiguousCityError](err)
+		*p = append(*p, gatewayv1.RulesProblem_builder{Field: "timeZone", Code: "bad_zone", Choices: city.Zones}.Build())
 		return
 	}
 	keeps := func(t fact.UnixMilli) bool { return rules.FormatTime(old.Zone, t) == rules.FormatTime(r.Zone, t) }

@@ -111,7 +111,7 @@ func (h *Handler) ChangeRules(ctx context.Context, req *gatewayv1.ChangeRulesReq
 	if len(problems) > 0 {
 		return gatewayv1.ChangeRulesResponse_builder{Problems: problems}.Build(), nil
 	}
-	b.Consequences = consequences(old.Rules, next.Rules, h.Now(), h.census(ctx, old, next.Medals))
+	b.Consequences = consequences(old.Rules, next.Rules, h.Now(), h.census(ctx, old, next.Rules))
 	if !req.GetDryRun() {
 		if err := h.apply(ctx, old, next); err != nil {
 			return nil, err
