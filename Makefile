@@ -253,8 +253,8 @@ bench-first-visit: ## Measure the first visit to an invitation link on a slow ne
 bench-board: ## Measure opening and scrolling a board of 1,000 pins
 	$(RUN) TestPinBoardSpeed -tags browser,long ./cmd/test/browser
 
-bench-guests: ## Measure opening and filtering the Guests page with 20,000 guests
-	$(RUN) 'TestGuestsPageSpeed|TestPosterGuestsSpeed' -timeout 30m -tags browser,long ./cmd/test/browser
+bench-guests: ## Measure the Guests page, an import and its undo with 20,000 guests
+	$(RUN) 'TestGuestsPageSpeed|TestPosterGuestsSpeed|TestUndoSpeed' -timeout 30m -tags browser,long ./cmd/test/browser
 
 capacity: ## Measure the throughput and resources of each service (PEOPLE, WATCHES)
 	$(RUN) TestCapacity -tags long -timeout 60m ./cmd/test/perf -people $(PEOPLE) -watches $(WATCHES)

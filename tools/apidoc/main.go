@@ -20,6 +20,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoregistry"
 	"google.golang.org/protobuf/types/descriptorpb"
 	"google.golang.org/protobuf/types/dynamicpb"
+	"google.golang.org/protobuf/types/pluginpb"
 )
 
 const (
@@ -60,6 +61,7 @@ type reference struct {
 }
 
 func generate(plugin *protogen.Plugin) error {
+	plugin.SupportedFeatures = uint64(pluginpb.CodeGeneratorResponse_FEATURE_PROTO3_OPTIONAL)
 	for _, name := range []string{mainFile, linkFile, accessFile} {
 		if plugin.FilesByPath[name] == nil {
 			return fmt.Errorf("%s is missing from the input: run the plugin with strategy: all", name)

@@ -3,9 +3,11 @@
 package browser
 
 import (
+	"flag"
 	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
@@ -24,6 +26,56 @@ const timeGuests = `(async () => {
 	return performance.now() - start;
 })()`
 
+var undoGuests = flag.Int("undo-guests", 20_000, "the number of guests in TestUndoSpeed")
+
+// attendeeFile returns a list of the attendees with these numbers.
+func attendeeFile(from, to int) []byte {
+	file := []byte("Name,Email,Company\n")
+	for i := from; i < to; i++ {
+		file = fmt.Appendf(file, "%s,attendee%d@example.org,Company %d\n", crowd.Name(i), i, i%500)
+	}
+	return file
+}
+
+// TestUndoSpeed compares imports with their undo. An import's time excludes its preview, and an undo's excludes its dry run.
+func TestUndoSpeed(t *testing.T) {
+	at, browser, rows := harness.FreeAddress(t), startBrowser(t.Context(), t), *undoGuests
+	w := harness.StartUp(t, t.TempDir(), func(c *servecmd.UpCommand) { c.HTTP, c.PublicURL = at, "https://pins.example.org" })
+	organiser, api := w.Organiser(t), harness.CodeEvent{Fixture: w, T: t}
+	o := signInDesk(browser, t, "http://"+at+"/board#token="+w.OrganiserToken(t), 1280)
+	o.opens("Help desk")
+	apply := func(file []byte, sync bool) time.Duration {
+		options := gatewayv1.ImportOptions_builder{List: "Attendees", Sync: sync}.Build()
+		preview, err := organiser.PreviewImport(t.Context(), file, options)
+		api.Must(err)
+		began := time.Now()
+		_, err = organiser.ApplyImport(t.Context(), file, options, preview.GetToken())
+		api.Must(err)
+		return time.Since(began).Round(time.Millisecond)
+	}
+	undo := func(name string, imported time.Duration, restored int) {
+		latest, err := organiser.LatestImport(t.Context())
+		api.Must(err)
+		var times []time.Duration
+		for _, dryRun := range []bool{true, false} {
+			began := time.Now()
+			r, err := organiser.UndoImport(t.Context(), gatewayv1.UndoImportRequest_builder{StartedMs: latest.GetStartedMs(), DryRun: dryRun}.Build())
+			if api.Must(err); int(r.GetDeleted()) != rows || int(r.GetRestored()) != restored {
+				t.Fatalf("%s: got %v", name, r)
+			}
+			times = append(times, time.Since(began).Round(time.Millisecond))
+		}
+		t.Logf("%s: import %v, undo %v (target: at most the import), the undo's dry run %v", name, imported, times[1], times[0])
+	}
+	undo(fmt.Sprintf("%d new guests", rows), apply(attendeeFile(0, rows), false), 0)
+	t.Logf("the same guests again: import %v", apply(attendeeFile(0, rows), false))
+	undo(fmt.Sprintf("%d new guests, and as many cancelled", rows), apply(attendeeFile(rows, 2*rows), true), rows)
+
+	opening := evaluate[float64](o.window, fmt.Sprintf(timeGuests, `document.querySelector("#tab-guests").click()`))
+	o.until(fmt.Sprintf(`document.querySelector(".paging").innerText.includes("of " + (%d).toLocaleString("en"))`, rows))
+	t.Logf("opening Guests after the undo: %.0f ms (target: 1000 ms)", opening)
+}
+
 // TestGuestsPageSpeed measures the Guests page with 20,000 guests. Each opening is the first call after a restart, in a new browser profile.
 func TestGuestsPageSpeed(t *testing.T) {
 	const rows = 20_000
@@ -41,10 +93,7 @@ func TestGuestsPageSpeed(t *testing.T) {
 		waiting.opens("Help desk")
 	}
 	t.Run("import", func(t *testing.T) {
-		file, options := []byte("Name,Email,Company\n"), gatewayv1.ImportOptions_builder{List: "Attendees"}.Build()
-		for i := range rows {
-			file = fmt.Appendf(file, "%s,attendee%d@example.org,Company %d\n", crowd.Name(i), i, i%500)
-		}
+		file, options := attendeeFile(0, rows), gatewayv1.ImportOptions_builder{List: "Attendees"}.Build()
 		w := start(t)
 		organiser, o := w.Organiser(t), signIn(t, w)
 		o.opens("Guests")

@@ -47,6 +47,7 @@ type Entry struct {
 	stored  stored
 	hits    []string // identities by which the gateway knows the invitation
 	foreign bool     // not in the ledger
+	deleted bool     // by an organiser
 	outcome gatewayv1.InvitationOutcome
 	remote  remote
 }

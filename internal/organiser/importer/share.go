@@ -95,7 +95,7 @@ func (l *Ledger) entriesFor(links []*gatewayv1.DirectoryLink) []*Entry {
 
 // merge updates an entry from the server's guest. serverWins is set if the server has had every change of the entry.
 func (l *Ledger) merge(e *Entry, link *gatewayv1.DirectoryLink, serverWins bool) {
-	if e.Removed {
+	if e.deleted = link.GetDeleted(); e.Removed {
 		return
 	}
 	m := membership(link, l.List)

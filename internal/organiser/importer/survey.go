@@ -37,8 +37,9 @@ type survey struct {
 
 // survey updates the ledger from the gateway and compares the list with both. It stores nothing.
 func (g Gateway) survey(l *Ledger, list *attendees.List, epoch uint32) (*survey, error) {
-	v := &survey{entries: slices.Clone(l.Entries)}
 	err := g.refresh(l, epoch)
+	l.Entries = slices.DeleteFunc(l.Entries, func(e *Entry) bool { return e.deleted }) // a list that has them invites them again
+	v := &survey{entries: slices.Clone(l.Entries)}
 	if v.outdated = errors.Is(err, errOutdated); err != nil && !v.outdated {
 		return nil, err
 	}
@@ -90,10 +91,16 @@ func (e *Entry) refresh(results []*gatewayv1.CheckedInvitation) {
 	codes := e.codes()
 	current := slices.IndexFunc(results, func(r *gatewayv1.CheckedInvitation) bool { return r.HasInvitation() && !r.GetReplaced() })
 	if current < 0 {
-		if i := slices.IndexFunc(results, (*gatewayv1.CheckedInvitation).HasInvitation); i >= 0 {
+		// A person who was deleted and invited again has codes of two invitations.
+		i := slices.IndexFunc(results, func(r *gatewayv1.CheckedInvitation) bool { return r.HasInvitation() && !r.GetDeleted() })
+		if i < 0 {
+			i = slices.IndexFunc(results, (*gatewayv1.CheckedInvitation).GetDeleted)
+		}
+		if i >= 0 {
 			e.moveElsewhere()
 			e.adopt(results[i].GetInvitation())
 			e.stored.found = e.Removed // the details of a replaced code are not returned
+			e.deleted = results[i].GetDeleted()
 		}
 		return
 	}

@@ -168,6 +168,8 @@ var callable = map[string]string{
 	"gateway.v1.GuestService/AddGuest":        "ORGANISER",
 	"gateway.v1.GuestService/EditGuest":       "ORGANISER",
 	"gateway.v1.GuestService/ChangeGuests":    "ORGANISER",
+	"gateway.v1.GuestService/DeleteGuests":    "ORGANISER",
+	"gateway.v1.GuestService/UndoImport":      "ORGANISER",
 	"gateway.v1.GuestService/PrintGuests":     "ORGANISER",
 	"gateway.v1.PosterService/GetPoster":      "ORGANISER",
 	"gateway.v1.PosterService/SetPoster":      "ORGANISER",

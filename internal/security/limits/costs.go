@@ -225,6 +225,8 @@ var methods = map[string]cost{
 	guests + "EditGuest":       act,
 	guests + "CorrectName":     act,
 	guests + "ChangeGuests":    act,
+	guests + "DeleteGuests":    act,
+	guests + "UndoImport":      act,
 	guests + "ImportGuests":    export,
 	guests + "PrintGuests":     export,
 

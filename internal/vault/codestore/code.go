@@ -316,7 +316,10 @@ func Find(ctx context.Context, v *vault.Vault, text string) (Code, error) {
 	case e.Gone:
 		return Code{}, fmt.Errorf("vault: %s: %w", key, vault.ErrEnded)
 	}
-	c, _, err := Decode(e.Value)
+	c, r, err := Decode(e.Value)
+	if err == nil && MarksDeletion(c, r) {
+		return Code{}, fmt.Errorf("vault: %s: %w: %w", key, vault.ErrEnded, ErrCancelled)
+	}
 	if err == nil && Void(v, c) {
 		return Code{}, fmt.Errorf("vault: %s: %w", key, vault.ErrEnded)
 	}

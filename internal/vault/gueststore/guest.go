@@ -194,27 +194,37 @@ func (g Guest) dropDeadLinks(v *vault.Vault) {
 	}
 }
 
-// DeleteDeadLinks deletes the used and replaced codes of the guests whose invitation or record has changed after a revision. It returns
-// the revision for the next call.
+// DeleteDeadLinks deletes the used and replaced codes of the guests whose invitation or record has changed after a revision. It also
+// deletes the earlier details that no undo needs any more. It returns the revision for the next call.
 func DeleteDeadLinks(ctx context.Context, v *vault.Vault, after uint64) (next uint64, err error) {
 	var guests, invitations uint64
 	v.Read(func(view vault.View) {
 		guests, invitations = view.LastRevision(Prefix), view.LastRevision(invitationstore.Prefix)
 	})
-	if next = max(guests, invitations); next <= after {
+	imported := v.Get(importKey).Revision
+	if next = max(guests, invitations, imported); next <= after {
 		return after, nil
+	}
+	latest, err := LatestImport(v)
+	if err != nil && !errors.Is(err, vault.ErrEnded) {
+		return after, err
 	}
 	var ids []vault.InvitationID
 	for key, e := range v.All(Prefix) {
 		var id vault.InvitationID
-		if max(e.Revision, v.Get(parentOf(key)).Revision) > after && vault.ParseKey(id[:], key, Prefix) == nil {
+		if max(e.Revision, v.Get(parentOf(key)).Revision, imported) > after && vault.ParseKey(id[:], key, Prefix) == nil {
 			ids = append(ids, id)
 		}
 	}
-	if err := Update(ctx, v, ids, func(int, Guest) {}); err != nil {
+	if err := Update(ctx, v, ids, func(_ int, g Guest) { g.dropOutdatedUndo(latest) }); err != nil {
 		return after, err
 	}
 	return next, nil
+}
+
+// AllIDs returns the ids of all guest records.
+func AllIDs(v *vault.Vault) []vault.InvitationID {
+	return IDs(v, vault.InvitationID{}, len(v.SortedKeys(Prefix)))
 }
 
 // IDs returns up to limit ids of guest records in ascending order, starting after the given id.

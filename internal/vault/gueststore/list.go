@@ -63,10 +63,7 @@ func SaveList(ctx context.Context, v *vault.Vault, list *gatewayv1.GuestList, cr
 
 // DeleteList takes everyone off a list, and deletes it. It empties the record instead of removing it, so that the name can be used again.
 func DeleteList(ctx context.Context, v *vault.Vault, name string) error {
-	if err := Update(ctx, v, IDs(v, vault.InvitationID{}, len(v.SortedKeys(Prefix))), func(_ int, g Guest) {
-		m := g.Membership(name)
-		g.Record.SetLists(slices.DeleteFunc(g.Record.GetLists(), func(other *gatewayv1.Membership) bool { return other == m }))
-	}); err != nil {
+	if err := Update(ctx, v, AllIDs(v), func(_ int, g Guest) { g.DropMembership(name) }); err != nil {
 		return err
 	}
 	return update(ctx, v, listKey(name), func(r *vaultv1.GuestList) error { r.Reset(); return nil })
@@ -92,6 +89,12 @@ func (g Guest) AddMembership(list string) *gatewayv1.Membership {
 		g.Record.SetLists(all[max(0, len(all)-maxLists):])
 	}
 	return m
+}
+
+// DropMembership deletes the guest's place on a list from the record.
+func (g Guest) DropMembership(list string) {
+	m := g.Membership(list)
+	g.Record.SetLists(slices.DeleteFunc(g.Record.GetLists(), func(other *gatewayv1.Membership) bool { return other == m }))
 }
 
 // Lists returns the names of the lists that have the guest.

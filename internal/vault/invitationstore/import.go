@@ -52,7 +52,8 @@ const (
 	// InviteOtherCode means that the invitation already exists, but the join code that the caller passed is not valid for it. Either the
 	// invitation has a different code, or the code was revoked.
 	InviteOtherCode
-	// InviteRemoved means that the invitation was revoked or its wearer was erased. It cannot be created again.
+	// InviteRemoved means that the invitation was revoked or its wearer was erased, so it cannot be created again. It may also mean that
+	// the join code belongs to a deleted invitation.
 	InviteRemoved
 )
 

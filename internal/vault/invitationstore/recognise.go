@@ -47,16 +47,26 @@ func IDs(ctx context.Context, v *vault.Vault, identities []string) ([]vault.Invi
 }
 
 // ByIdentity returns the id of the invitation with the given identity (see [NewInvitation.Identity]), even if that invitation was removed.
-// Identities that [Update] added to an invitation also match. If there is no match, found is false and id is the id that a new invitation
-// with that identity would get.
+// Identities that [Update] added to an invitation also match. A deleted invitation does not. If there is no match, found is false and id
+// is the id that a new invitation with that identity would get.
 func (r Recogniser) ByIdentity(identity string) (id vault.InvitationID, found bool) {
-	if id = r.hash(identity); r.v.Get(codestore.InvitationKey(id)).Revision != 0 {
+	if id = r.idOf(identity); r.v.Get(codestore.InvitationKey(id)).Revision != 0 {
 		return id, true
 	}
 	if corrected := r.find(shortHash(id)); len(corrected) > 0 {
 		return corrected[0], true
 	}
 	return id, false
+}
+
+// idOf returns the id that is derived from an identity. A deleted invitation's tombstone is permanent, so its successor's id is the hash
+// of its own. The first byte is in no identity or trace.
+func (r Recogniser) idOf(identity string) vault.InvitationID {
+	id := r.hash(identity)
+	for IsDeleted(r.v, id) {
+		id = r.hash("\xfe" + string(id[:]))
+	}
+	return id
 }
 
 // RemovedByTrace returns the ids of the removed invitations that were stored with the given trace. A trace is a hash of part of an
@@ -86,7 +96,7 @@ func (r Recogniser) Traced() map[vault.InvitationID]bool {
 func (r Recogniser) find(hash uint64) (ids []vault.InvitationID) {
 	r.v.Read(func(view vault.View) {
 		ids = slices.DeleteFunc(slices.Clone(codestore.Recognised(view)[hash]), func(id vault.InvitationID) bool {
-			return view.Get(codestore.InvitationKey(id)).Revision == 0
+			return view.Get(codestore.InvitationKey(id)).Revision == 0 || isDeleted(view, id)
 		})
 	})
 	slices.SortFunc(ids, func(a, b vault.InvitationID) int { return slices.Compare(a[:], b[:]) })

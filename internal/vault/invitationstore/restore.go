@@ -24,6 +24,7 @@ func restore(r *vault.Restoring) error {
 	if err != nil {
 		return err
 	}
+	applyListedDeletions(r, codes)
 	all, err := backedUpInvitations(r)
 	if err == nil {
 		err = applyListedReplacements(r, all, codes)

@@ -1,9 +1,10 @@
 /** The changes that apply to one guest or to many. */
 
+import { Refused } from "../../../lib/api.js";
 import { ask, confirmDanger } from "../../../lib/dom.js";
 import words from "../../../words/board/guests.js";
 import { announce } from "../../parts.js";
-import { filters } from "./status.js";
+import { explain, filters } from "./status.js";
 
 /** @typedef {keyof typeof words.actions} Action */
 
@@ -26,4 +27,26 @@ export async function confirmAction(action, who) {
 export async function applyAction(api, action, selection) {
 	const { changed } = await api.call("GuestService/ChangeGuests", { selection, action: `GUEST_ACTION_${action}` });
 	announce(words.actions[action].done({ n: changed }));
+}
+
+/** A sentence about a number, unless that is zero. @param {(values: { n: number }) => string} sentence @param {number} n */
+export const ifAny = (sentence, n) => n ? [sentence({ n })] : [];
+
+/** What deleting guests does to their links, and to their details. @param {number} mailed how many of the links were mailed */
+export const deletionWarnings = mailed => [mailed ? words.delete.mailed({ n: mailed }) : words.delete.notMailed, words.delete.erases];
+
+/**
+ * Asks whether to delete guests.
+ * @param {import("../../client.js").API} api @param {import("./status.js").Selection} selection @param {string} [name] of the only guest
+ * @returns {Promise<(() => Promise<void>) | undefined>} the function that deletes them, if the organiser agrees
+ */
+export async function confirmDeletion(api, selection, name) {
+	const plan = await api.call("GuestService/DeleteGuests", { selection, dryRun: true }).catch(error => { throw new Error(explain(error)); });
+	const report = (/** @type {typeof plan} */ { deleted, joined }) => announce([words.delete.done({ n: deleted }), ...ifAny(words.delete.joined, joined)].join(" "));
+	if (!plan.deleted) return async () => report(plan); // they have just joined, or someone else has deleted them
+	const title = name ? words.delete.titleOne({ name }) : words.delete.title({ n: plan.deleted });
+	if (!await confirmDanger(title, [...deletionWarnings(plan.mailed), ...ifAny(words.delete.joined, plan.joined)], words.delete.yes, words.goBack)) return;
+	return () => api.call("GuestService/DeleteGuests", { selection, atMost: plan.deleted }).then(report, error => {
+		throw error instanceof Refused && error.reason === "STALE" ? new Error(words.delete.grown) : error;
+	});
 }

@@ -3,8 +3,8 @@
 import { button, make } from "../../../lib/dom.js";
 import words from "../../../words/board/guests.js";
 import { actions, linkButton, pageURL } from "../../parts.js";
-import { applyAction, confirmAction, guestActions } from "./actions.js";
-import { matching, total } from "./status.js";
+import { applyAction, confirmAction, confirmDeletion, guestActions } from "./actions.js";
+import { filters, matching, total } from "./status.js";
 
 /** @import { Guest, GuestCount, ListGuestsResponse } from "../../../lib/messages.js" */
 
@@ -43,7 +43,11 @@ export function bulkBar(api, { changed, work }) {
 		if (!await confirmAction(action, words.appliesTo({ n: total(counts, applies) }))) return;
 		await work(words.changing, () => applyAction(api, action, chosen).then(clear));
 	}));
-	const element = make("div", { className: "bulk", hidden: true }, actions(label, widen, none), actions(...buttons, print, send));
+	const remove = button(words.delete.many, async () => {
+		const deleteThem = await confirmDeletion(api, selection);
+		if (deleteThem) await work(words.changing, () => deleteThem().then(clear));
+	});
+	const element = make("div", { className: "bulk", hidden: true }, actions(label, widen, none), actions(...buttons, remove, print, send));
 
 	return {
 		element, clear,
@@ -73,6 +77,7 @@ export function bulkBar(api, { changed, work }) {
 			if (label.textContent !== text) label.textContent = text;
 			[element.hidden, widen.hidden, widen.textContent] = [!n, n >= page.total, words.selectAll({ n: page.total })];
 			buttons.forEach((one, i) => { one.hidden = closed || !total(counts, guestActions[i][1]); });
+			remove.hidden = closed || n === total(counts, filters.joined);
 			const query = { selection: JSON.stringify(selection) };
 			[print.href, send.href] = [pageURL("print", query), pageURL("mail", query)];
 			send.hidden = closed || !counts.some(({ state, mail }) => state === "GUEST_STATE_READY" && mail !== "MAIL_STATE_NO_ADDRESS");

@@ -9,7 +9,7 @@ import { findSamePerson } from "../../desk/sameperson.js";
 import { loadDraft, saveDraft } from "../../drafts.js";
 import { field, FieldErrors, showFieldErrors } from "../../field.js";
 import { actions, announce, callout, linkButton, openPerson, pageURL, technical } from "../../parts.js";
-import { applyAction, confirmAction, guestActions } from "./actions.js";
+import { applyAction, confirmAction, confirmDeletion, guestActions } from "./actions.js";
 import { explain, isClosed, mailingWarning, nameOf, statusChip, statusOf, statusText } from "./status.js";
 
 /** @import { Attendee, Guest } from "../../../lib/messages.js" */
@@ -115,9 +115,13 @@ export function guestDialog({ api, store, operator, may }, guest) {
 				await refresh();
 				cancel.focus();
 			})));
+		const remove = !closed && one.state !== "GUEST_STATE_JOINED" && button(words.delete.one, () => attempt(async () => {
+			const deleteThem = await confirmDeletion(api, { ids: [one.id] }, nameOf(one));
+			await deleteThem?.().then(finish);
+		}));
 		const usable = !!one.link && !closed;
 		return actions(usable && copyLink, usable && one.mail !== "MAIL_STATE_NO_ADDRESS" && linkButton(words.sendOne, pageURL("mail", query)),
-			usable && linkButton(words.print, pageURL("print", query)), ...changes,
+			usable && linkButton(words.print, pageURL("print", query)), ...changes, remove,
 			hasJoined() && !closed && !!one.attendee?.name && linkButton(main.badges.print, pageURL("print", { ...query, kind: "badges" })),
 			one.state === "GUEST_STATE_JOINED" && button(words.atDesk, () => openPerson(one.wearer || one.id)));
 	}

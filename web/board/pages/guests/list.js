@@ -9,6 +9,7 @@ import { fetchFiles, saveFile } from "./files.js";
 import { leftoverImport } from "./leftover.js";
 import { explain, filters, isClosed, isMailing, originOf, statusChip, total } from "./status.js";
 import { guestTable } from "./table.js";
+import { undoBar } from "./undo.js";
 
 /**
  * @import { Guest, ImportGuestsResponse, ListGuestsResponse } from "../../../lib/messages.js"
@@ -40,7 +41,7 @@ export function listView(board) {
 	});
 	const lists = make("select", { ariaLabel: words.list, onchange: () => go({ list: lists.value }) });
 	const chips = filterNames.map(name => button("", () => go({ filter: name === "all" ? "" : name })));
-	const bulk = bulkBar(api, { changed: render, work });
+	const bulk = bulkBar(api, { changed: render, work }), undo = undoBar(board, result, load);
 	const table = guestTable({ open: guest => originOf(guest) ? openPerson(guest.wearer) : edit(guest), pick: (guests, checked) => bulk.pick(guests, checked, loaded?.page.guests ?? []) });
 
 	/** @param {string} page */
@@ -127,6 +128,7 @@ export function listView(board) {
 		importing.show(running ? words.importRunning : !loaded && !failure.textContent ? words.loading : "");
 		if (wasImporting && !running && !result.firstChild) announce(words.importEnded);
 		wasImporting = running;
+		undo.render();
 
 		const known = all.some(({ name }) => name === query.list), names = [...all.map(({ name }) => name), ...query.list && !known ? [query.list] : []];
 		fill(lists, names, () => [make("option", { value: "" }, words.allLists), ...names.map(value => make("option", { value }, value))]);
@@ -152,7 +154,7 @@ export function listView(board) {
 	closed.hidden = exportList.hidden = mail.hidden = true;
 	return {
 		element: make("div", {}, pageHeader(words.title, exportList, add, importList, mail),
-			make("div", { className: "stack" }, failure, closed, leftoverImport(board), result, importing.element, working.element, empty, full)),
+			make("div", { className: "stack" }, failure, closed, leftoverImport(board), result, undo.element, importing.element, working.element, empty, full)),
 		render, open,
 		reload: () => pending || load(),
 

@@ -39,7 +39,9 @@ func (h *Handler) CheckInvitations(ctx context.Context, req *gatewayv1.CheckInvi
 		if err != nil {
 			return nil, err
 		}
-		b.Results = append(b.Results, gatewayv1.CheckedInvitation_builder{Invitation: invitation, Replaced: invitation != nil && !current}.Build())
+		b.Results = append(b.Results, gatewayv1.CheckedInvitation_builder{
+			Invitation: invitation, Replaced: invitation != nil && !current, Deleted: invitationstore.IsDeleted(h.Vault, i.ID),
+		}.Build())
 	}
 	return b.Build(), nil
 }

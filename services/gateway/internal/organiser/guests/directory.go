@@ -13,6 +13,7 @@ import (
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/gueststore"
+	"pinfold/internal/vault/invitationstore"
 	"pinfold/internal/vault/jobstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/core/guestlist"
@@ -36,6 +37,10 @@ func (h *Handler) FindList(ctx context.Context, req *gatewayv1.FindListRequest) 
 
 // SaveList implements DirectoryService.
 func (h *Handler) SaveList(ctx context.Context, req *gatewayv1.SaveListRequest) (*gatewayv1.SaveListResponse, error) {
+	return h.saveList(ctx, req, true)
+}
+
+func (h *Handler) saveList(ctx context.Context, req *gatewayv1.SaveListRequest, byCommand bool) (*gatewayv1.SaveListResponse, error) {
 	const maxCreator, maxChoices = 32, 16 << 10
 	name, err := guestlist.ParseListName("list.name", req.GetList().GetName())
 	if err != nil {
@@ -47,6 +52,11 @@ func (h *Handler) SaveList(ctx context.Context, req *gatewayv1.SaveListRequest) 
 	}
 	if err := h.CheckOpen(ctx); err != nil {
 		return nil, err
+	}
+	if byCommand {
+		if err := h.supersedeImport(ctx); err != nil {
+			return nil, err
+		}
 	}
 	if err := jobstore.Import.Outdate(ctx, h.Vault); err != nil {
 		return nil, guestlist.Error(err)
@@ -75,7 +85,7 @@ func parseLinks(links []*gatewayv1.DirectoryLink) ([]vault.InvitationID, error) 
 	return ids, nil
 }
 
-// describeAll calls describe for each guest who exists. The others get a result with only their id.
+// describeAll calls describe for each guest who exists. The others get a result with only their id, and whether they were deleted.
 func (h *Handler) describeAll(ids []vault.InvitationID, describe func(n int, g gueststore.Guest) *gatewayv1.DirectoryLink) ([]*gatewayv1.DirectoryLink, error) {
 	results := make([]*gatewayv1.DirectoryLink, len(ids))
 	for n, id := range ids {
@@ -83,7 +93,7 @@ func (h *Handler) describeAll(ids []vault.InvitationID, describe func(n int, g g
 		case errors.Is(err, vault.ErrRetry):
 			return nil, guestlist.Error(err)
 		case err != nil:
-			results[n] = gatewayv1.DirectoryLink_builder{Id: id.String()}.Build()
+			results[n] = gatewayv1.DirectoryLink_builder{Id: id.String(), Deleted: invitationstore.IsDeleted(h.Vault, id)}.Build()
 		default:
 			results[n] = describe(n, g)
 		}

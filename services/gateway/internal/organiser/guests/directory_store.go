@@ -35,8 +35,15 @@ func parseDistinct(links []*gatewayv1.DirectoryLink) ([]vault.InvitationID, erro
 	return ids, err
 }
 
+// guestUpdater is [gueststore.Update], or a function that also records the changes for an undo.
+type guestUpdater func(context.Context, *vault.Vault, []vault.InvitationID, func(int, gueststore.Guest)) error
+
 // StoreLinks implements DirectoryService.
 func (h *Handler) StoreLinks(ctx context.Context, req *gatewayv1.StoreLinksRequest) (*gatewayv1.StoreLinksResponse, error) {
+	return h.storeLinks(ctx, req, gueststore.Update)
+}
+
+func (h *Handler) storeLinks(ctx context.Context, req *gatewayv1.StoreLinksRequest, update guestUpdater) (*gatewayv1.StoreLinksResponse, error) {
 	ids, err := parseDistinct(req.GetLinks())
 	list := req.GetList()
 	if err == nil && list != "" {
@@ -59,7 +66,7 @@ func (h *Handler) StoreLinks(ctx context.Context, req *gatewayv1.StoreLinksReque
 			}
 		}
 	}
-	return &gatewayv1.StoreLinksResponse{}, guestlist.Error(gueststore.Update(ctx, h.Vault, ids, func(n int, g gueststore.Guest) {
+	return &gatewayv1.StoreLinksResponse{}, guestlist.Error(update(ctx, h.Vault, ids, func(n int, g gueststore.Guest) {
 		given := req.GetLinks()[n]
 		if g.ID == (vault.InvitationID{}) {
 			return
@@ -83,6 +90,10 @@ func (h *Handler) StoreLinks(ctx context.Context, req *gatewayv1.StoreLinksReque
 // StorePending stores links before their codes are, so that a crash of the server's own import loses none. A link without an id belongs
 // to the invitation that its first identity will get.
 func (h *Handler) StorePending(ctx context.Context, list string, links []*gatewayv1.DirectoryLink) error {
+	return h.storePending(ctx, list, links, gueststore.Update)
+}
+
+func (h *Handler) storePending(ctx context.Context, list string, links []*gatewayv1.DirectoryLink, update guestUpdater) error {
 	identities := make([]string, len(links))
 	for n, link := range links {
 		identities[n] = link.GetIdentities()[0]
@@ -98,7 +109,7 @@ func (h *Handler) StorePending(ctx context.Context, list string, links []*gatewa
 			}
 		}
 	}
-	return guestlist.Error(gueststore.Update(ctx, h.Vault, ids, func(n int, g gueststore.Guest) {
+	return guestlist.Error(update(ctx, h.Vault, ids, func(n int, g gueststore.Guest) {
 		describe(g, links[n], list, true)
 		link, _ := g.AddLink(links[n].GetCode(), now(), h.Vault.Epoch)
 		gueststore.Release(link, links[n].GetAttendee().GetEmail())

@@ -102,8 +102,12 @@ func (h *Handler) ListGuestLists(ctx context.Context, _ *gatewayv1.ListGuestList
 	if err := h.CatchUp(ctx); err != nil {
 		return nil, err
 	}
+	importing, latest, err := h.importState()
+	if err != nil {
+		return nil, err
+	}
 	lists, err := gueststore.Lists(h.Vault)
-	return gatewayv1.ListGuestListsResponse_builder{Lists: lists, Importing: jobstore.Import.IsHeld(h.Vault)}.Build(), guestlist.Error(err)
+	return gatewayv1.ListGuestListsResponse_builder{Lists: lists, Importing: importing, LatestImport: latest}.Build(), guestlist.Error(err)
 }
 
 // DeleteGuestList implements GuestService.

@@ -53,13 +53,12 @@ func (h *Handler) ImportGuests(stream grpc.ClientStreamingServer[gatewayv1.Impor
 		return err
 	}
 	ctx := stream.Context()
-	select {
-	case h.turn <- struct{}{}:
-	case <-ctx.Done():
-		return status.FromContextError(ctx.Err()).Err()
+	release, err := h.takeTurn(ctx)
+	if err != nil {
+		return err
 	}
 	response, err := func() (*gatewayv1.ImportGuestsResponse, error) {
-		defer func() { <-h.turn }()
+		defer release()
 		defer heap.CollectOften()()
 		defer runtime.GC() // otherwise the heap grows to twice the import's peak before the next collection
 		if req.apply == "" {
@@ -71,6 +70,16 @@ func (h *Handler) ImportGuests(stream grpc.ClientStreamingServer[gatewayv1.Impor
 		return err
 	}
 	return stream.SendAndClose(response)
+}
+
+// takeTurn waits until this gateway runs no other import or undo.
+func (h *Handler) takeTurn(ctx context.Context) (release func(), err error) {
+	select {
+	case h.turn <- struct{}{}:
+		return func() { <-h.turn }, nil
+	case <-ctx.Done():
+		return nil, status.FromContextError(ctx.Err()).Err()
+	}
 }
 
 func receiveImport(stream grpc.ClientStreamingServer[gatewayv1.ImportGuestsRequest, gatewayv1.ImportGuestsResponse]) (r importRequest, err error) {
@@ -149,7 +158,7 @@ func (h *Handler) apply(ctx context.Context, req importRequest) (*gatewayv1.Impo
 		return nil, outdated
 	case errors.Is(err, jobstore.ErrBusy):
 		return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_STALE,
-			"apply: another import is running: preview this one again in a minute")
+			"apply: another import or an undo is running: preview this one again in a minute")
 	case err != nil:
 		return nil, guestlist.Error(err)
 	}
@@ -168,8 +177,9 @@ func (h *Handler) apply(ctx context.Context, req importRequest) (*gatewayv1.Impo
 
 // runImport imports into an empty ledger, which the importer fills from the guest list.
 func (h *Handler) runImport(ctx context.Context, req importRequest, token string) (*gatewayv1.ImportGuestsResponse, error) {
+	r := &recorder{Handler: h}
 	g := importer.Gateway{
-		Connect: func(calls func(context.Context, importer.Server) error) error { return calls(ctx, h) },
+		Connect: func(calls func(context.Context, importer.Server) error) error { return calls(ctx, r) },
 		Retry:   retryCall,
 		Stop:    serve.Stop(ctx),
 	}
@@ -186,14 +196,20 @@ func (h *Handler) runImport(ctx context.Context, req importRequest, token string
 		}
 	}
 	i, err := g.Plan(&importer.Ledger{}, o)
+	if err == nil && !o.DryRun {
+		err = retryCall(ctx, func(ctx context.Context) error { return r.begin(ctx, o, req.file) })
+	}
 	if err == nil {
 		err = i.Prepare()
 	}
 	if err == nil && !o.DryRun {
-		err = retryCall(ctx, func(ctx context.Context) error { return h.StorePending(ctx, target.Name, i.Pending()) })
+		err = retryCall(ctx, func(ctx context.Context) error { return h.storePending(ctx, target.Name, i.Pending(), r.updateGuests) })
 	}
 	if err == nil {
 		err = i.Apply()
+	}
+	if err == nil && !o.DryRun {
+		err = retryCall(ctx, r.end)
 	}
 	if err != nil {
 		return nil, err
