@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"image/png"
-	"strconv"
 )
 
 // logoNameRole is the organiser's answer to whether the logo spells out the event's name. No file has this role.
@@ -24,12 +23,4 @@ func checkLogoName(_ context.Context, data []byte) ([]byte, error) {
 		return nil, fmt.Errorf("%.40q is not an answer: send true or false", text)
 	}
 	return data, nil
-}
-
-// logoHasName returns the saved answer, or else a guess.
-func logoHasName(logo, saved []byte) bool {
-	if answer, err := strconv.ParseBool(string(saved)); err == nil {
-		return answer && logo != nil
-	}
-	return isWordmark(logo)
 }

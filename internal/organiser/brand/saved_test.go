@@ -167,7 +167,10 @@ func TestLogoHasName(t *testing.T) {
 			t.Errorf("%s: got %v, want %v", what, got, only)
 		}
 	}
-	want("a wide logo", true)
+	want("a wide logo about which nobody was asked", false)
+	if c, err := Logo.Convert(t.Context(), bytes.NewReader(asPNG(plain(30, 10, red))), false); !c.Wordmark {
+		t.Errorf("a wide logo is not taken for lettering: %v", err)
+	}
 	store.put(LogoHasName, true, mustConvert(t, LogoHasName, []byte("false"), false))
 	want("a wide logo without the name", false)
 	store.put(LogoHasName, false, nil)

@@ -138,7 +138,7 @@ func (s *Source) refresh() error {
 
 	e := FromRules(r)
 	e.Accent, e.Logo, e.Pictures = string(s.content(accentRole)), s.content(logoRole), map[string][]byte{}
-	e.LogoHasName = logoHasName(e.Logo, s.content(logoNameRole))
+	e.LogoHasName = e.Logo != nil && string(s.content(logoNameRole)) == "true"
 	for _, c := range r.Sports {
 		if picture := s.content(role(c.ID)); picture != nil {
 			e.Pictures[c.ID] = picture

@@ -38,10 +38,10 @@ export async function reload({ store }) {
 /** Saves an item. @param {Board} board @param {SaveRequest} request @param {BlobPart} [data] */
 export const save = (board, request, data) => send(board, request, data).finally(() => reload(board));
 
-/** Saves whether the logo contains the name. The last answer wins. @param {Board} board @param {boolean | undefined} answer undefined leaves it to the logo's shape */
+/** Saves whether the logo contains the name. The last answer wins. @param {Board} board @param {boolean} answer */
 export async function saveLogoHasName(board, answer) {
 	const item = itemIn(await board.api.call(branding), "logo-has-name"), { name, version } = item;
-	if (answer !== undefined) await send(board, { item: name, version }, String(answer));
+	if (answer) await send(board, { item: name, version }, "true");
 	else if (item.saved) await send(board, { item: name, version, change: "BRANDING_CHANGE_RESET" });
 }
 

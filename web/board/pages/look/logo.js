@@ -12,12 +12,10 @@ import { explain, pictureControl } from "./picture.js";
 /** @param {import("../look.js").Look} look */
 export function logoCard(look) {
 	const { board, unsaved } = look, box = make("input", { type: "checkbox" }), hasName = field(words.logoHasName, box, words.logoHasNameHint);
-	/** What the gateway assumes of the chosen file. */
-	let guess = false;
 	let saving = false;
 	const picture = pictureControl(look, "logo", () => words.theLogo, () => look.turnTo("join"), {
-		chosen: converted => void (box.checked = guess = !!converted.logoHasName),
-		saving: async () => saveLogoHasName(board, box.checked === guess ? undefined : box.checked),
+		chosen: converted => void (box.checked = !!converted.logoHasName),
+		saving: async () => saveLogoHasName(board, box.checked),
 	});
 
 	box.addEventListener("change", async () => {

@@ -11,7 +11,7 @@ import { describeLosses, teamLosses } from "./losses.js";
  * @typedef {object} ExportedLook Images are in base64. "" means that the event has no such item.
  * @property {string} colour
  * @property {string} logo
- * @property {boolean} [logoHasName] if it is missing, the logo's shape decides
+ * @property {boolean} [logoHasName]
  * @property {Record<string, string>} pictures by the ids of the collectibles that have one
  * @property {{ id: string, name: string, aliases: string[], picture: string }[]} teams
  */
@@ -71,7 +71,7 @@ export async function lossesOfLook(board, { logo = "", pictures = {}, teams = []
  * first, because they decide which collectibles lose a picture.
  * @param {import("../../router.js").Board} board @param {ExportedLook} data @param {(done: number, total: number) => void} [progress]
  */
-export async function importLook(board, { colour = "", logo = "", logoHasName, pictures = {}, teams = [] }, progress = () => {}) {
+export async function importLook(board, { colour = "", logo = "", logoHasName = false, pictures = {}, teams = [] }, progress = () => {}) {
 	/** @template T @param {(signal: AbortSignal) => Promise<T>} work */
 	function patiently(work) {
 		const signal = AbortSignal.any([board.operator.ended, AbortSignal.timeout(patienceMs)]);
@@ -88,14 +88,13 @@ export async function importLook(board, { colour = "", logo = "", logoHasName, p
 		values.set("colour", colour).set("logo", bytes(logo));
 		for (const [id, picture] of Object.entries(pictures)) values.set(`picture/${id}`, bytes(picture));
 		for (const [i, { id }] of saved.teams.entries()) if (teams[i].picture) values.set(`team/${id}`, bytes(teams[i].picture));
-		let done = 0, guess = false;
+		let done = 0;
 		await inParallel([...values], async ([name, value]) => {
 			const item = itemIn(all, name);
-			const response = await patiently(signal => send(board, { item: name, version: item.version, fitted: true, ...!value && { change: removal(item) } }, value, signal));
-			guess ||= !!response.logoHasName;
+			await patiently(signal => send(board, { item: name, version: item.version, fitted: true, ...!value && { change: removal(item) } }, value, signal));
 			progress(++done, values.size);
 		});
-		await patiently(() => saveLogoHasName(board, logoHasName === !guess ? logoHasName : undefined));
+		await patiently(() => saveLogoHasName(board, logoHasName));
 	} finally {
 		await reload(board);
 	}
