@@ -41,6 +41,7 @@ export interface Methods {
 	"CollectionService/ListParts": { request: DeepPartial<ListPartsRequest>, response: ListPartsResponse };
 	"CollectionService/SetDesign": { request: DeepPartial<SetDesignRequest>, response: MyDesign };
 	"Deliver": { request: DeepPartial<DeliverRequest>, response: DeliverResponse };
+	"DeskService/GetNames": { request: DeepPartial<GetNamesRequest>, response: GetNamesResponse };
 	"DeskService/ListRevokedCodes": { request: DeepPartial<ListRevokedCodesRequest>, response: ListRevokedCodesResponse };
 	"DirectoryService/CheckLinks": { request: DeepPartial<CheckLinksRequest>, response: CheckLinksResponse };
 	"DirectoryService/ExportLinks": { request: DeepPartial<ExportLinksRequest>, response: ExportLinksResponse };
@@ -70,12 +71,15 @@ export interface Methods {
 	"GetTotals": { request: DeepPartial<GetTotalsRequest>, response: RewardsGetTotalsResponse };
 	"GuestService/AddGuest": { request: DeepPartial<AddGuestRequest>, response: AddGuestResponse };
 	"GuestService/ChangeGuests": { request: DeepPartial<ChangeGuestsRequest>, response: ChangeGuestsResponse };
+	"GuestService/CorrectName": { request: DeepPartial<CorrectNameRequest>, response: CorrectNameResponse };
 	"GuestService/DeleteGuestList": { request: DeepPartial<DeleteGuestListRequest>, response: DeleteGuestListResponse };
+	"GuestService/DeleteGuests": { request: DeepPartial<DeleteGuestsRequest>, response: DeleteGuestsResponse };
 	"GuestService/EditGuest": { request: DeepPartial<EditGuestRequest>, response: EditGuestResponse };
 	"GuestService/ImportGuests": { request: DeepPartial<ImportGuestsRequest>, response: ImportGuestsResponse };
 	"GuestService/ListGuestLists": { request: DeepPartial<ListGuestListsRequest>, response: ListGuestListsResponse };
 	"GuestService/ListGuests": { request: DeepPartial<ListGuestsRequest>, response: ListGuestsResponse };
 	"GuestService/PrintGuests": { request: DeepPartial<PrintGuestsRequest>, response: PrintGuestsResponse };
+	"GuestService/UndoImport": { request: DeepPartial<UndoImportRequest>, response: UndoImportResponse };
 	"ImportService/CheckInvitations": { request: DeepPartial<CheckInvitationsRequest>, response: CheckInvitationsResponse };
 	"ImportService/MatchInvitations": { request: DeepPartial<MatchInvitationsRequest>, response: MatchInvitationsResponse };
 	"ImportService/UpdateInvitations": { request: DeepPartial<UpdateInvitationsRequest>, response: UpdateInvitationsResponse };
@@ -525,6 +529,7 @@ export interface CheckLinksResponse {
 export interface CheckedInvitation {
 	invitation?: KnownInvitation;
 	replaced: boolean;
+	deleted: boolean;
 }
 
 export interface CheckpointKey {
@@ -606,6 +611,15 @@ export interface Consent {
 	team: string;
 }
 
+export interface CorrectNameRequest {
+	id: string;
+	name: string;
+	was: string;
+}
+
+export interface CorrectNameResponse {
+}
+
 export interface CorrectTimeRequest {
 	timeMs: string;
 }
@@ -676,6 +690,18 @@ export interface DeleteGuestListRequest {
 export interface DeleteGuestListResponse {
 }
 
+export interface DeleteGuestsRequest {
+	selection?: GuestSelection;
+	dryRun: boolean;
+	atMost: number;
+}
+
+export interface DeleteGuestsResponse {
+	deleted: number;
+	mailed: number;
+	joined: number;
+}
+
 export interface DeliverRequest {
 	statements: SignedStatement[];
 }
@@ -711,6 +737,7 @@ export interface DirectoryLink {
 	state: InvitationState;
 	listed?: Attendee;
 	cancelledByHand: boolean;
+	deleted: boolean;
 }
 
 export interface DisableBadgeRequest {
@@ -957,6 +984,13 @@ export interface FileComplaintRequest {
 export interface FileComplaintResponse {
 }
 
+export interface FileSample {
+	headers: string[];
+	rows: SampleRow[];
+	sheets: string[];
+	sheet: string;
+}
+
 export interface FindAccountsRequest {
 	query: string;
 	restricted: boolean;
@@ -965,6 +999,7 @@ export interface FindAccountsRequest {
 export interface FindAccountsResponse {
 	accounts: Moderation[];
 	total: number;
+	near: Moderation[];
 }
 
 export interface FindBadgesRequest {
@@ -985,6 +1020,7 @@ export interface FindInvitationsRequest {
 export interface FindInvitationsResponse {
 	invitations: Invitation[];
 	total: number;
+	near: Invitation[];
 }
 
 export interface FindListRequest {
@@ -1150,6 +1186,7 @@ export interface GetLookResponse {
 	name: string;
 	accent: string;
 	logo: string;
+	logoHasName: boolean;
 }
 
 export interface GetMailSetupRequest {
@@ -1170,6 +1207,14 @@ export interface GetMyInvitationRequest {
 
 export interface GetMyInvitationResponse {
 	attendee?: Attendee;
+}
+
+export interface GetNamesRequest {
+	wearers: string[];
+}
+
+export interface GetNamesResponse {
+	names: WearerNames[];
 }
 
 export interface GetOverviewRequest {
@@ -1242,6 +1287,9 @@ export interface Guest {
 	badge: string;
 	wearer: string;
 	team: string;
+	handedOut: boolean;
+	origin: GuestOrigin;
+	publicName: string;
 }
 
 export type GuestAction =
@@ -1263,6 +1311,13 @@ export interface GuestList {
 	guests: number;
 	choices?: ListChoices;
 }
+
+export type GuestOrigin =
+	| "GUEST_ORIGIN_UNSPECIFIED"
+	| "GUEST_ORIGIN_POSTER"
+	| "GUEST_ORIGIN_CODE"
+	| "GUEST_ORIGIN_HARDWARE_PIN"
+	| "GUEST_ORIGIN_ERASED";
 
 export interface GuestSelection {
 	ids: string[];
@@ -1309,6 +1364,7 @@ export interface ImportGuestsResponse {
 	notices: Notice[];
 	created: number;
 	groups: ImportGroup[];
+	sample?: FileSample;
 }
 
 export interface ImportOptions {
@@ -1421,6 +1477,13 @@ export interface KnownInvitation {
 	attendee?: Attendee;
 }
 
+export interface LatestImport {
+	startedMs: string;
+	list: string;
+	undoing: boolean;
+	partlyUndone: boolean;
+}
+
 export interface Lifecycle {
 	stage: Stage;
 	opensMs: string;
@@ -1489,6 +1552,7 @@ export interface ListChoices {
 	column: string[];
 	status: string[];
 	skip: string[];
+	answer: string[];
 }
 
 export interface ListComplaintsRequest {
@@ -1523,12 +1587,14 @@ export interface ListGuestListsRequest {
 export interface ListGuestListsResponse {
 	lists: GuestList[];
 	importing: boolean;
+	latestImport?: LatestImport;
 }
 
 export interface ListGuestsRequest {
 	selection?: GuestSelection;
 	pageSize: number;
 	pageToken: string;
+	everyone: boolean;
 }
 
 export interface ListGuestsResponse {
@@ -1823,6 +1889,7 @@ export interface Notice {
 	column: number;
 	fixes: Fix[];
 	values: { [key: string]: string };
+	answers: Fix[];
 }
 
 export interface Overview {
@@ -1942,6 +2009,8 @@ export interface PrintGuestsRequest {
 	paper: string;
 	language: string;
 	sample: boolean;
+	everyone: boolean;
+	bySurname: boolean;
 }
 
 export interface PrintGuestsResponse {
@@ -1950,6 +2019,7 @@ export interface PrintGuestsResponse {
 	notices: Notice[];
 	file: string;
 	data: string;
+	uninvited: number;
 }
 
 export type PrintKind =
@@ -2275,6 +2345,12 @@ export interface RulesProblem {
 	code: string;
 	min: number;
 	max: number;
+	choices: string[];
+}
+
+export interface SampleRow {
+	line: number;
+	cells: string[];
 }
 
 export interface SaveBrandingRequest {
@@ -2294,6 +2370,8 @@ export interface SaveBrandingResponse {
 	teams: BrandingTeam[];
 	preview?: PreviewTeamsResponse;
 	otherSheets: string[];
+	losses: TeamLoss[];
+	logoHasName: boolean;
 }
 
 export interface SaveListRequest {
@@ -2444,6 +2522,11 @@ export interface SignedStatement {
 export interface SkippedRow {
 	line: number;
 	reason: string;
+	code: string;
+	column: number;
+	header: string;
+	value: string;
+	earlierLine: number;
 }
 
 export interface StaffMember {
@@ -2531,6 +2614,14 @@ export interface TapRequest {
 	badge: boolean;
 }
 
+export interface TeamLoss {
+	name: string;
+	removed: boolean;
+	members: number;
+	attendees: number;
+	counted: boolean;
+}
+
 export interface TeamPreview {
 	id: string;
 	name: string;
@@ -2542,6 +2633,20 @@ export interface TeamPreview {
 export interface UnblockRequest {
 	wearer: string;
 	after: string;
+}
+
+export interface UndoImportRequest {
+	startedMs: string;
+	dryRun: boolean;
+}
+
+export interface UndoImportResponse {
+	deleted: number;
+	mailed: number;
+	restored: number;
+	newLinks: number;
+	joined: number;
+	kept: number;
 }
 
 export interface UnfriendRequest {
@@ -2590,6 +2695,7 @@ export interface UsedColumn {
 	number: number;
 	header: string;
 	field: string;
+	values: ColumnValue[];
 }
 
 export interface WallFriendship {
@@ -2656,6 +2762,13 @@ export interface WatchWallResponse {
 	totals?: WallTotals;
 	leaders: WallPlace[];
 	walkers?: WallWalkers;
+}
+
+export interface WearerNames {
+	wearer: string;
+	publicName: string;
+	invitationName: string;
+	erased: boolean;
 }
 
 export type Ending =

@@ -57,16 +57,15 @@ declare module "*/words/board/console.js" {
 		"pages": Phrases<"desk" | "guests" | "look" | "mail" | "moderation" | "overview" | "poster" | "print" | "results" | "rules" | "services" | "staff">;
 		"stages": Phrases<"after" | "during" | "invite" | "setUp">;
 		"theirChange": Template<"field">;
+		"theirRemoval": Template<"field">;
 		"theirValue": Template<"field" | "value">;
-	} & Phrases<"cancel" | "close" | "conflict" | "discard" | "justNow" | "loadFailed" | "menu" | "more" | "save" | "saved" | "stale" | "technical" | "tellVolunteer" | "unsaved">;
+	} & Phrases<"cancel" | "close" | "conflict" | "discard" | "justNow" | "loadFailed" | "menu" | "more" | "notSaved" | "save" | "saved" | "stale" | "technical" | "tellVolunteer" | "unsaved">;
 	export default words;
 }
 
 declare module "*/words/board/guest-import.js" {
 	const words: {
 		"badCount": Template<"most">;
-		"column": Template<"n">;
-		"columns": Template<"unused" | "used">;
 		"fields": Phrases<"email" | "first-name" | "id" | "last-name" | "name" | "organisation" | "status" | "ticket">;
 		"groups": {
 			"added": [string, string];
@@ -84,18 +83,21 @@ declare module "*/words/board/guest-import.js" {
 			"unlisted": [string, string];
 		};
 		"ignore": Template<"field">;
+		"inForce": Template<"n">;
 		"inviteStatus": Template<"status">;
 		"limits": Template<"rows" | "size">;
 		"line": Template<"n">;
 		"mayBe": Template<"who">;
 		"more": Template<"n">;
+		"moreQuestions": Template<"n">;
+		"notes": Template<"n">;
+		"ownOnly": Template<"column">;
 		"preview": Template<"list">;
 		"read": Template<"n">;
 		"readAs": Template<"column" | "field">;
 		"readSheet": Template<"sheet">;
 		"reasons": Phrases<"cancelled" | "changed" | "missing" | "new_address" | "transferred">;
-		"sheet": Template<"now">;
-		"skipBy": Template<"column">;
+		"skipAll": Phrases<"also_cancelled" | "hidden_rows" | "repeated_person">;
 		"skipEmpty": Template<"column">;
 		"skipStatus": Template<"status">;
 		"skipValue": Template<"column" | "value">;
@@ -103,12 +105,13 @@ declare module "*/words/board/guest-import.js" {
 		"stops": Template<"cancelled" | "replaced">;
 		"tiles": Phrases<"cancelled" | "changed" | "created" | "skipped">;
 		"tooLarge": Template<"name" | "size">;
+		"tooManyRows": Template<"rows">;
+		"unanswered": Template<"n">;
 		"unreadable": Template<"name">;
 		"useList": Template<"list">;
 		"useOf": Template<"column">;
-		"warnings": Template<"n">;
 		"was": Template<"who">;
-	} & Phrases<"anonymous" | "anySheet" | "apply" | "applying" | "back" | "cannot" | "choose" | "chooseOther" | "complete" | "defaultList" | "emptyCell" | "erased" | "howMany" | "howManyHint" | "inForce" | "interrupted" | "inviteIt" | "list" | "listHint" | "listName" | "needsName" | "newList" | "notUsed" | "otherImport" | "previewAnonymous" | "readIt" | "reading" | "reset" | "retry" | "secondList" | "skipIt" | "skipRows" | "skippedMeans" | "source" | "stale" | "status" | "stopTitle" | "stopYes" | "sync" | "syncHint">;
+	} & Phrases<"anonymous" | "apply" | "applying" | "back" | "cannot" | "choose" | "chooseOther" | "defaultList" | "detected" | "emptyCell" | "erased" | "firstRows" | "howMany" | "howManyHint" | "interrupted" | "inviteRows" | "isHeading" | "keep" | "keepInvited" | "kept" | "lineHeading" | "list" | "listHint" | "listName" | "needsName" | "newList" | "noAddresses" | "notUsed" | "otherImport" | "previewAnonymous" | "reading" | "reset" | "retry" | "secondList" | "secret" | "sheet" | "skipRows" | "skippedMeans" | "source" | "stale" | "stopTitle" | "stopYes" | "sync" | "syncHint" | "undo">;
 	export default words;
 }
 
@@ -129,9 +132,15 @@ declare module "*/words/board/guests.js" {
 			} & Phrases<"effect" | "many" | "one" | "yes">;
 		};
 		"added": Template<"name">;
-		"anonymous": Template<"id">;
 		"appliesTo": Template<"n">;
 		"columns": [string, string, string, string, string];
+		"delete": {
+			"done": Template<"n">;
+			"joined": Template<"n">;
+			"mailed": Template<"n">;
+			"title": Template<"n">;
+			"titleOne": Template<"name">;
+		} & Phrases<"erases" | "grown" | "many" | "notMailed" | "one" | "yes">;
 		"deleteTitle": Template<"list">;
 		"fields": Phrases<"email" | "name" | "organisation" | "ticket">;
 		"filters": Phrases<"all" | "cancelled" | "joined" | "no-address" | "not-joined" | "not-mailed" | "problems">;
@@ -141,6 +150,7 @@ declare module "*/words/board/guests.js" {
 			"found": Template<"n">;
 		} & Phrases<"erase" | "eraseOnly" | "eraseStored" | "eraseYes" | "finish" | "finishing" | "slips" | "table">;
 		"mailed": Template<"when">;
+		"origins": Phrases<"CODE" | "ERASED" | "HARDWARE_PIN" | "POSTER">;
 		"range": Template<"all" | "first" | "last">;
 		"reminded": Template<"when">;
 		"select": Template<"name">;
@@ -151,6 +161,7 @@ declare module "*/words/board/guests.js" {
 			"CANCELLED": [string, string];
 			"DOUBTFUL": [string, string];
 			"FAILED": [string, string];
+			"HANDED_OUT": [string, string];
 			"JOINED": [string, string];
 			"NOT_SENT": [string, string];
 			"NO_ADDRESS": [string, string];
@@ -160,7 +171,73 @@ declare module "*/words/board/guests.js" {
 			"UNCONFIRMED": [string, string];
 			"WITHHELD": [string, string];
 		};
-	} & Phrases<"add" | "addMeans" | "addYes" | "allLists" | "atDesk" | "changing" | "closed" | "copyLink" | "deleteList" | "deleteMeans" | "deleteYes" | "deleted" | "dismiss" | "earlierAddress" | "empty" | "emptyAdvice" | "emptyImport" | "emptyPoster" | "export" | "exporting" | "goBack" | "gone" | "import" | "importEnded" | "importRunning" | "joinedMeanwhile" | "keepLink" | "keepLinkHint" | "legend" | "list" | "loading" | "localLinks" | "mailingRuns" | "next" | "nextMail" | "nextPrint" | "noList" | "noMatch" | "noURL" | "noneLeft" | "previous" | "print" | "printSelected" | "saveFirst" | "search" | "selectNone" | "selectPage" | "send" | "sendOne" | "serverSaid" | "show" | "showAll" | "title">;
+		"undo": {
+			"deleted": Template<"n">;
+			"interrupted": Template<"list">;
+			"kept": Template<"n">;
+			"latest": Template<"list" | "when">;
+			"newLinks": Template<"n">;
+			"restored": Template<"n">;
+			"title": Template<"list">;
+			"toSend": Template<"n">;
+		} & Phrases<"button" | "done" | "finish" | "onlyList" | "running" | "stale" | "yes">;
+	} & Phrases<"add" | "addMeans" | "addYes" | "allLists" | "anonymous" | "atDesk" | "changing" | "closed" | "copyLink" | "deleteList" | "deleteMeans" | "deleteYes" | "deleted" | "dismiss" | "earlierAddress" | "empty" | "emptyAdvice" | "emptyImport" | "emptyPoster" | "export" | "exporting" | "finished" | "goBack" | "gone" | "import" | "importEnded" | "importRunning" | "joinedMeanwhile" | "keepLink" | "keepLinkHint" | "legend" | "list" | "loading" | "localLinks" | "mailingRuns" | "next" | "nextMail" | "nextPrint" | "noList" | "noMatch" | "noURL" | "noneLeft" | "previous" | "print" | "printSelected" | "saveFirst" | "search" | "selectNone" | "selectPage" | "send" | "sendOne" | "show" | "showAll" | "title">;
+	export default words;
+}
+
+declare module "*/words/board/import-notices.js" {
+	const words: {
+		"causes": {
+			"encoding": Template<"line">;
+			"long_row": Template<"line">;
+			"quote": Template<"line">;
+			"rounded": Template<"line">;
+		} & Phrases<"corrupt" | "empty" | "format" | "invitations" | "old_workbook" | "sheet" | "too_large" | "two_headers">;
+		"column": Template<"n">;
+		"notices": {
+			"absentees_invited": Template<"sheet" | "value">;
+			"also_cancelled": Template<"line" | "n">;
+			"buyers_address": Template<"line" | "n">;
+			"cancellation_word": Template<"column" | "n" | "value">;
+			"companions": Template<"column">;
+			"edits_kept": Template<"n">;
+			"filtered_export": Template<"n">;
+			"first_row": Template<"value">;
+			"guessed_addresses": Template<"column">;
+			"hidden_rows": Template<"n">;
+			"invalid_address": Template<"line" | "n">;
+			"invalid_team": Template<"line">;
+			"lost_characters": Template<"line">;
+			"no_addresses": Template<"column">;
+			"other_address": Template<"column" | "used">;
+			"other_sheet": Template<"sheet" | "value">;
+			"other_table": Template<"line">;
+			"partial_names": Template<"column">;
+			"possible_names": Template<"column">;
+			"possible_organisation": Template<"column">;
+			"possible_status": Template<"column" | "n" | "value">;
+			"question_marks": Template<"line">;
+			"repeated_person": Template<"line" | "n">;
+			"second_invitation": Template<"line" | "n">;
+			"sections": Template<"line">;
+			"several_addresses": Template<"line" | "n">;
+			"several_tickets": Template<"n">;
+			"shared_address": Template<"line" | "n">;
+			"shared_ids": Template<"column">;
+			"shared_ticket": Template<"earlier" | "line">;
+			"sheet_of_absentees": Template<"sheet">;
+			"similar_list": Template<"value">;
+			"skip_unmatched": Template<"column" | "value">;
+			"unclear_status": Template<"column" | "line" | "value">;
+			"undeliverable_address": Template<"line" | "n">;
+		} & Phrases<"bad_column" | "choice_not_applied" | "choices_not_remembered" | "gateway_outdated" | "guessed_names" | "invalid_choice" | "invalid_file" | "no_header" | "no_people" | "no_status_column" | "nobody_invited" | "nobody_to_invite" | "skip_matches_nothing" | "unknown_column" | "unreadable_file">;
+		"questions": Phrases<"addresses" | "coming" | "list" | "names" | "once" | "organisation" | "person" | "sheet" | "whichAddress">;
+		"skips": {
+			"empty": Template<"column">;
+			"repeat": Template<"earlier">;
+			"value": Template<"column" | "value">;
+		} & Phrases<"above_header" | "add_on" | "also_cancelled" | "heading" | "hidden" | "joined" | "no_name" | "nobody" | "other_table" | "totals">;
+	} & Phrases<"skipped" | "unknown">;
 	export default words;
 }
 
@@ -172,15 +249,17 @@ declare module "*/words/board/look.js" {
 		"andMore": Template<"n">;
 		"column": Template<"n">;
 		"found": Template<"n">;
-		"fromFile": Template<"file">;
 		"importTitle": Template<"file">;
 		"line": Template<"n">;
 		"maybeHeader": Template<"line">;
 		"memberUnit": Template<"n">;
+		"membersLeave": Template<"n" | "name">;
+		"moreLosses": Template<"n">;
 		"nameOf": Template<"n">;
-		"overrides": Template<"file">;
 		"pictureOf": Template<"name">;
+		"picturesLoss": Template<"n">;
 		"picturesSaved": Template<"all" | "n">;
+		"pinLost": Template<"n">;
 		"removeAsk": Template<"what">;
 		"replaceTeams": Template<"n">;
 		"resembles": Template<"n" | "teams">;
@@ -189,12 +268,14 @@ declare module "*/words/board/look.js" {
 		"showing": Template<"all" | "n">;
 		"skipRows": Template<"column">;
 		"skipped": Template<"n">;
+		"takenName": Template<"name">;
 		"team": Template<"name">;
 		"teamNumber": Template<"n">;
 		"teamPicture": Template<"name">;
+		"teamRemoved": Template<"n" | "name">;
 		"useColumn": Template<"column">;
 		"withoutMembers": Template<"n">;
-	} & Phrases<"addAlias" | "addPictures" | "addTeam" | "addTeams" | "aliases" | "aliasesColumn" | "badColour" | "changePicture" | "choose" | "collectibles" | "collectiblesHint" | "colour" | "colourCode" | "colourHint" | "converting" | "editCollectibles" | "emptyCell" | "fileInUse" | "importList" | "isHeader" | "listTooLarge" | "logo" | "logoHint" | "matchesNoTeam" | "maybeOtherColumn" | "members" | "name" | "namesColumn" | "nearMisses" | "noLogo" | "noMembersYet" | "noPicture" | "noTeams" | "none" | "onlyEmpty" | "openGuests" | "pickColour" | "reading" | "remove" | "removeMeans" | "removed" | "replace" | "saveColour" | "saveFirst" | "saveLogo" | "savePicture" | "saveTeams" | "saving" | "searchTeams" | "sheet" | "showEmpty" | "showMore" | "stalePicture" | "teams" | "teamsHint" | "theColour" | "theLogo" | "theTeams" | "useFile" | "useFileAsk" | "useFileMeans">;
+	} & Phrases<"addAlias" | "addPictures" | "addTeam" | "addTeams" | "aliases" | "aliasesColumn" | "badColour" | "badImage" | "badList" | "changePicture" | "choose" | "collectibles" | "collectiblesHint" | "colour" | "colourCode" | "colourHint" | "converting" | "editCollectibles" | "emptyCell" | "fileInUse" | "full" | "importList" | "isHeader" | "listTooLarge" | "logo" | "logoHasName" | "logoHasNameHint" | "logoHint" | "logoLoss" | "longName" | "lossAsk" | "lossSave" | "lossUndo" | "matchesNoTeam" | "maybeOtherColumn" | "members" | "name" | "namesColumn" | "nearMisses" | "noLogo" | "noMembersYet" | "noName" | "noPicture" | "noTeams" | "none" | "onlyEmpty" | "openGuests" | "overrides" | "pickColour" | "pictureLoss" | "pinLostUncounted" | "reading" | "remove" | "removeMeans" | "removed" | "replace" | "saveColour" | "saveFirst" | "saveLogo" | "savePicture" | "saveTeams" | "saving" | "searchTeams" | "sheet" | "showEmpty" | "showMore" | "stalePicture" | "start" | "teams" | "teamsHelp" | "teamsHint" | "theColour" | "theLogo" | "theTeams" | "useFile" | "useFileAsk" | "useFileMeans">;
 	export default words;
 }
 
@@ -267,17 +348,21 @@ declare module "*/words/board/main.js" {
 			"walkIn": [string, string, string];
 		};
 		"addedBy": Phrases<"CODE_KIND_DESK" | "CODE_KIND_DEVICE" | "CODE_KIND_JOIN" | "CODE_KIND_RECOVERY">;
+		"alreadyInvited": Phrases<"back" | "means" | "someoneElse" | "title">;
 		"background": Template<"sport">;
 		"badges": {
 			"formats": Phrases<"button" | "large" | "small">;
-			"named": Template<"end" | "time">;
+			"named": Template<"n" | "time">;
 		} & Phrases<"blank" | "format" | "howToPrint" | "none" | "preview" | "print" | "printNow" | "title" | "unknown">;
 		"by": Template<"name">;
 		"codeUntil": Template<"time">;
+		"correctName": Phrases<"closed" | "means" | "save" | "title">;
 		"daySteps": Template<"day" | "steps">;
 		"days": Template<"days" | "goals">;
+		"detailProblems": Phrases<"cancelled" | "listed" | "missing" | "not_an_address" | "removed" | "too_long">;
 		"details": Phrases<"email" | "name" | "organisation" | "ticket">;
 		"done": Template<"act">;
+		"erasedPerson": Template<"n">;
 		"errors": Phrases<"NOT_ALLOWED" | "NOT_CONFIGURED" | "STALE" | "TOO_MANY_PINS">;
 		"events": {
 			"AWARD_GIVEN": Template<"award" | "friends">;
@@ -298,11 +383,14 @@ declare module "*/words/board/main.js" {
 		"moreMatches": Template<"n" | "total">;
 		"moveEvents": Phrases<"PIN_PAIRED" | "PIN_RETIRED">;
 		"oldest": Template<"time">;
-		"other": Template<"id">;
+		"otherStaff": Phrases<"desk" | "organiser" | "up">;
 		"outcomes": Phrases<"alreadyFriends" | "duplicate" | "expired" | "halves" | "matched" | "pending">;
+		"pair": Template<"first" | "second">;
+		"person": Template<"n">;
 		"pin": Template<"pin">;
 		"qrEvents": Phrases<"TAP_WAITING">;
 		"qrTap": Template<"pin" | "time">;
+		"qrTapAt": Template<"time">;
 		"reasons": Phrases<"compromised" | "error" | "faulty" | "fraud" | "lost" | "returned">;
 		"refusals": Phrases<"REFUSAL_BLOCKED" | "REFUSAL_CLOSED" | "REFUSAL_EXPIRED" | "REFUSAL_RETIRED_PIN" | "REFUSAL_REVOKED" | "REFUSAL_SAME_WEARER" | "REFUSAL_UNFRIENDED" | "REFUSAL_UNPAIRED_PIN">;
 		"session": Template<"pin" | "time">;
@@ -311,9 +399,10 @@ declare module "*/words/board/main.js" {
 		"someMatches": Template<"n">;
 		"standings": Phrases<"behind" | "fresh" | "not_serving" | "silent">;
 		"tap": Template<"pin" | "time">;
+		"tapAt": Template<"time">;
 		"type": Template<"end">;
 		"until": Template<"time">;
-	} & Phrases<"about" | "already" | "award" | "back" | "cancelled" | "changedElsewhere" | "checkByInvitation" | "checkByTimeline" | "close" | "codeQR" | "codeUntilClose" | "copyLink" | "diskFull" | "else" | "erased" | "findFirst" | "forget" | "friendships" | "halves" | "hardware" | "identityChecked" | "joined" | "joinedMeanwhile" | "lastHour" | "localLink" | "lostPhone" | "mailFails" | "mayNotFind" | "more" | "no" | "noMatch" | "nobody" | "notArrived" | "notFound" | "notJoined" | "notRetired" | "only" | "pageFailed" | "parts" | "reason" | "recoverHint" | "refused" | "reinstateHint" | "reissueHint" | "requestExpired" | "retired" | "revoked" | "separator" | "serverFailed" | "showInvitation" | "software" | "steps" | "taps" | "timeUnknown" | "timeline" | "title" | "unavailable" | "unnamed" | "unpaired" | "unpairedMeans" | "waiting" | "wanted" | "wearer" | "well" | "who" | "whoByID" | "worn">;
+	} & Phrases<"about" | "already" | "award" | "back" | "cancelled" | "changedElsewhere" | "checkByInvitation" | "checkByTimeline" | "close" | "codeQR" | "codeUntilClose" | "copyLink" | "diskFull" | "else" | "erased" | "findFirst" | "forget" | "friendships" | "halves" | "hardware" | "identityChecked" | "joined" | "joinedMeanwhile" | "lastHour" | "localLink" | "lostPhone" | "mailFails" | "mayNotFind" | "more" | "near" | "no" | "noMatch" | "nobody" | "notArrived" | "notFound" | "notJoined" | "notRetired" | "only" | "onlyNear" | "pageFailed" | "parts" | "reason" | "recoverHint" | "refused" | "reinstateHint" | "reissueHint" | "requestExpired" | "retired" | "revoked" | "separator" | "serverFailed" | "showInvitation" | "software" | "steps" | "tapMissing" | "taps" | "timeUnknown" | "timeline" | "title" | "unavailable" | "unknownEvent" | "unnamed" | "unpaired" | "unpairedMeans" | "waiting" | "wanted" | "well" | "who" | "whoByID" | "worn">;
 	export default words;
 }
 
@@ -324,9 +413,9 @@ declare module "*/words/board/moderation.js" {
 		"kinds": Phrases<"COMPLAINT_KIND_HARASSMENT" | "COMPLAINT_KIND_IMPERSONATION" | "COMPLAINT_KIND_OFFENSIVE" | "COMPLAINT_KIND_OTHER" | "COMPLAINT_KIND_SPAM">;
 		"moreComplaints": Template<"n" | "total">;
 		"moreRestricted": Template<"n" | "total">;
-		"reporter": Template<"id">;
+		"reporter": Template<"name">;
 		"restrictions": Phrases<"RESTRICTION_HIDDEN" | "RESTRICTION_NONE" | "RESTRICTION_SUSPENDED">;
-	} & Phrases<"cardErased" | "cardSeen" | "cardStored" | "cardStoredMeans" | "changedMeanwhile" | "complaintChanged" | "complaints" | "confidential" | "contact" | "erased" | "namesNotSearched" | "noCard" | "noComplaints" | "noPublicName" | "noRestricted" | "note" | "openAccount" | "publicName" | "restricted" | "restriction" | "shownAs" | "title" | "unverified" | "verified" | "wearer">;
+	} & Phrases<"cardErased" | "cardSeen" | "cardStored" | "cardStoredMeans" | "changedMeanwhile" | "complaintChanged" | "complaints" | "confidential" | "contact" | "erased" | "namesNotSearched" | "noCard" | "noComplaints" | "noPublicName" | "noRestricted" | "note" | "openAccount" | "publicName" | "restricted" | "restriction" | "shownAs" | "title" | "unverified" | "verified">;
 	export default words;
 }
 
@@ -413,7 +502,7 @@ declare module "*/words/board/poster.js" {
 		"badCap": Template<"max">;
 		"joined": Template<"cap" | "joined">;
 		"limits": [string, string, string];
-		"littleRoom": Template<"needed" | "room">;
+		"littleRoom": Template<"room">;
 		"means": Phrases<"closed" | "full" | "off" | "on" | "paused">;
 		"revokeMeans": [string, string];
 		"states": Phrases<"closed" | "full" | "off" | "on" | "paused">;
@@ -444,9 +533,10 @@ declare module "*/words/board/print.js" {
 		};
 		"leftOut": Template<"n">;
 		"onList": Template<"list">;
+		"orders": Phrases<"name" | "surname">;
 		"receiving": Template<"all" | "n">;
 		"severalFiles": Template<"n">;
-	} & Phrases<"badLink" | "closed" | "files" | "howToMerge" | "howToPrint" | "keepSlips" | "language" | "noName" | "nobody" | "paper" | "preparing" | "problems" | "sample" | "sampleAlt" | "sampleNote" | "samplePins" | "selected" | "title" | "what" | "who">;
+	} & Phrases<"badLink" | "bySurname" | "closed" | "files" | "howToMerge" | "howToPrint" | "keepSlips" | "language" | "noName" | "nobody" | "order" | "paper" | "poster" | "preparing" | "problems" | "sample" | "sampleAlt" | "sampleNote" | "samplePins" | "selected" | "title" | "uninvited" | "warning" | "what" | "who">;
 	export default words;
 }
 
@@ -468,7 +558,7 @@ declare module "*/words/board/results.js" {
 				"clean": [string, string];
 				"suspect": [string, string];
 			};
-		} & Phrases<"about" | "again" | "failed" | "friendships" | "interrupted" | "limits" | "medals" | "records" | "ruleChanges" | "running" | "start" | "title">;
+		} & Phrases<"about" | "again" | "failed" | "friendships" | "interrupted" | "limits" | "medals" | "more" | "records" | "ruleChanges" | "running" | "start" | "title">;
 		"closedAgo": Template<"when">;
 		"closes": Template<"when">;
 		"closing": {
@@ -476,7 +566,7 @@ declare module "*/words/board/results.js" {
 			"mails": Template<"n">;
 			"scheduled": Template<"time">;
 			"uploads": Template<"time">;
-		} & Phrases<"action" | "confirm" | "done" | "final" | "keeps" | "noUploads" | "remind" | "stale" | "stops" | "title" | "unopened" | "unscheduled" | "yes">;
+		} & Phrases<"action" | "confirm" | "done" | "final" | "keeps" | "more" | "noUploads" | "remind" | "stale" | "stops" | "title" | "unopened" | "unscheduled" | "yes">;
 		"finish": {
 			"advice": Template<"day">;
 			"destroyedItems": [string, string, string, string];
@@ -485,7 +575,7 @@ declare module "*/words/board/results.js" {
 			"keptItems": [string, string, string, string];
 			"possible": Template<"time">;
 			"steps": [string, string];
-		} & Phrases<"about" | "action" | "adviceUndated" | "confirm" | "copies" | "destroyed" | "destroys" | "first" | "interrupted" | "keeps" | "kept" | "keyCopy" | "mayLeave" | "mistyped" | "noReport" | "refused" | "soon" | "summary" | "title" | "type" | "word" | "yes">;
+		} & Phrases<"about" | "action" | "adviceUndated" | "confirm" | "copies" | "destroyed" | "destroys" | "first" | "interrupted" | "keeps" | "kept" | "keyCopy" | "mayLeave" | "mistyped" | "more" | "noReport" | "refused" | "soon" | "summary" | "title" | "type" | "word" | "yes">;
 		"finishedOn": Template<"day">;
 		"opens": Template<"when">;
 	} & Phrases<"closed" | "finishing" | "notFinished" | "open">;
@@ -494,8 +584,8 @@ declare module "*/words/board/results.js" {
 
 declare module "*/words/board/rules.js" {
 	const words: {
-		"consequences": Phrases<"closes_now" | "collectibles_later" | "collectibles_removed" | "collectibles_reordered" | "collectibles_sooner" | "medal_lowered" | "medal_raised" | "never_closes" | "opens_later" | "opens_now" | "pauses" | "qr_off" | "renamed" | "reopens" | "results_stay" | "translation_kept" | "uploads_end" | "uploads_resume" | "zone_moves">;
-		"counts": Phrases<"closes_now" | "medal_lowered" | "medal_raised" | "reopens">;
+		"consequences": Phrases<"closes_now" | "closes_sooner" | "collectibles_later" | "collectibles_removed" | "collectibles_reordered" | "collectibles_sooner" | "medal_lowered" | "medal_raised" | "never_closes" | "opens_later" | "opens_now" | "pauses" | "qr_off" | "renamed" | "reopens" | "results_stay" | "translation_kept" | "uploads_end" | "uploads_resume" | "zone_moves">;
+		"counts": Phrases<"closes_now" | "collectibles_removed" | "medal_lowered" | "medal_raised" | "reopens">;
 		"differences": Phrases<"added" | "closes" | "collectible" | "opens" | "order" | "removed">;
 		"from": Template<"day">;
 		"hints": Phrases<"bronze" | "closingTime" | "firstDay" | "friendsPerCollectible" | "gold" | "graceHours" | "lastDay" | "name" | "openingTime" | "qrTaps" | "silver" | "starterCollectibles" | "stepGoal" | "timeZone">;
@@ -523,9 +613,11 @@ declare module "*/words/board/rules.js" {
 			"interrupted": Template<"file">;
 			"replaces": Template<"name">;
 			"takeName": Template<"name">;
-		} & Phrases<"about" | "collecting" | "corrupt" | "download" | "load" | "loaded" | "loading" | "newer" | "reading" | "replace" | "stale" | "title" | "unsaved" | "wrongFile">;
+		} & Phrases<"about" | "collecting" | "corrupt" | "download" | "load" | "loaded" | "loading" | "newer" | "reading" | "refused" | "replace" | "stale" | "title" | "unsaved" | "wrongFile">;
 		"until": Template<"day">;
-	} & Phrases<"aboutCollectibles" | "aboutMedals" | "addDrawn" | "addOwn" | "allDrawnUsed" | "apply" | "checkMarked" | "colon" | "event" | "incomplete" | "mayNotApply" | "medals" | "more" | "noLimit" | "nothingChanged" | "off" | "on" | "review" | "sameRules" | "showTranslations" | "staffKeepTheirEnd" | "unknown" | "whatHappens">;
+		"useZone": Template<"zone">;
+		"whichZone": Template<"zones">;
+	} & Phrases<"aboutCollectibles" | "aboutMedals" | "addDrawn" | "addOwn" | "allDrawnUsed" | "apply" | "badValue" | "checkMarked" | "colon" | "contactsChosen" | "contactsMail" | "contactsMailAgain" | "event" | "incomplete" | "mayNotApply" | "medals" | "more" | "noLimit" | "nothingChanged" | "off" | "on" | "otherEffect" | "review" | "sameRules" | "showTranslations" | "staffKeepTheirEnd" | "start" | "times" | "unknown" | "whatHappens">;
 	export default words;
 }
 
@@ -540,7 +632,7 @@ declare module "*/words/board/signin.js" {
 		"tokenDenied": Template<"name">;
 		"tokenExpired": Template<"name">;
 		"unusable": Phrases<"active" | "expired" | "revoked" | "signed_out" | "unknown">;
-	} & Phrases<"cannotStore" | "desk" | "enrol" | "file" | "forAnother" | "insecure" | "lastOrganiser" | "lasts" | "noLink" | "noToken" | "once" | "openLink" | "organiser" | "paste" | "replace" | "signOut" | "signOutMeans" | "signOutTitle" | "signingIn" | "stay" | "title" | "waiting" | "yourName" | "yourNameHint">;
+	} & Phrases<"cannotStore" | "desk" | "enrol" | "file" | "forAnother" | "forVolunteer" | "insecure" | "lastOrganiser" | "lasts" | "noLink" | "noToken" | "once" | "openLink" | "organiser" | "paste" | "replace" | "signOut" | "signOutMeans" | "signOutTitle" | "signingIn" | "stay" | "title" | "waiting" | "yourName" | "yourNameHint">;
 	export default words;
 }
 
@@ -571,7 +663,7 @@ declare module "*/words/board/winners.js" {
 		"first": Template<"n">;
 		"invitedAs": Template<"name">;
 		"more": Phrases<"friends" | "steps">;
-	} & Phrases<"day" | "empty" | "finished" | "friends" | "idsOnly" | "restricted" | "steps" | "unlisted" | "unreadable">;
+	} & Phrases<"day" | "empty" | "finished" | "friends" | "restricted" | "steps" | "unlisted" | "unnamed" | "unreadable" | "wallNamesOnly">;
 	export default words;
 }
 

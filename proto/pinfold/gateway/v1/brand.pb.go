@@ -65,12 +65,13 @@ func (b0 GetLookRequest_builder) Build() *GetLookRequest {
 }
 
 type GetLookResponse struct {
-	state             protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Name   string                 `protobuf:"bytes,1,opt,name=name,proto3"`
-	xxx_hidden_Accent string                 `protobuf:"bytes,2,opt,name=accent,proto3"`
-	xxx_hidden_Logo   []byte                 `protobuf:"bytes,3,opt,name=logo,proto3"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	state                  protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Name        string                 `protobuf:"bytes,1,opt,name=name,proto3"`
+	xxx_hidden_Accent      string                 `protobuf:"bytes,2,opt,name=accent,proto3"`
+	xxx_hidden_Logo        []byte                 `protobuf:"bytes,3,opt,name=logo,proto3"`
+	xxx_hidden_LogoHasName bool                   `protobuf:"varint,4,opt,name=logo_has_name,json=logoHasName,proto3"`
+	unknownFields          protoimpl.UnknownFields
+	sizeCache              protoimpl.SizeCache
 }
 
 func (x *GetLookResponse) Reset() {
@@ -119,6 +120,13 @@ func (x *GetLookResponse) GetLogo() []byte {
 	return nil
 }
 
+func (x *GetLookResponse) GetLogoHasName() bool {
+	if x != nil {
+		return x.xxx_hidden_LogoHasName
+	}
+	return false
+}
+
 func (x *GetLookResponse) SetName(v string) {
 	x.xxx_hidden_Name = v
 }
@@ -134,6 +142,10 @@ func (x *GetLookResponse) SetLogo(v []byte) {
 	x.xxx_hidden_Logo = v
 }
 
+func (x *GetLookResponse) SetLogoHasName(v bool) {
+	x.xxx_hidden_LogoHasName = v
+}
+
 type GetLookResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -143,6 +155,8 @@ type GetLookResponse_builder struct {
 	Accent string
 	// The logo as a PNG image of at most 512 by 512 pixels. This field is empty if the event has no logo.
 	Logo []byte
+	// Whether the logo spells out the name. Show it without the name then, and use the name as its alternative text.
+	LogoHasName bool
 }
 
 func (b0 GetLookResponse_builder) Build() *GetLookResponse {
@@ -152,6 +166,7 @@ func (b0 GetLookResponse_builder) Build() *GetLookResponse {
 	x.xxx_hidden_Name = b.Name
 	x.xxx_hidden_Accent = b.Accent
 	x.xxx_hidden_Logo = b.Logo
+	x.xxx_hidden_LogoHasName = b.LogoHasName
 	return m0
 }
 
@@ -160,11 +175,12 @@ var File_pinfold_gateway_v1_brand_proto protoreflect.FileDescriptor
 const file_pinfold_gateway_v1_brand_proto_rawDesc = "" +
 	"\n" +
 	"\x1epinfold/gateway/v1/brand.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\"\x10\n" +
-	"\x0eGetLookRequest\"Q\n" +
+	"\x0eGetLookRequest\"u\n" +
 	"\x0fGetLookResponse\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
 	"\x06accent\x18\x02 \x01(\tR\x06accent\x12\x12\n" +
-	"\x04logo\x18\x03 \x01(\fR\x04logo2i\n" +
+	"\x04logo\x18\x03 \x01(\fR\x04logo\x12\"\n" +
+	"\rlogo_has_name\x18\x04 \x01(\bR\vlogoHasName2i\n" +
 	"\fBrandService\x12Y\n" +
 	"\aGetLook\x12\".pinfold.gateway.v1.GetLookRequest\x1a#.pinfold.gateway.v1.GetLookResponse\"\x05\xa2\x94%\x01\x01B,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
 

@@ -587,9 +587,9 @@ type SaveBrandingRequest_builder struct {
 	Fitted bool
 	// If set, the data of `teams` is a CSV, TSV or xlsx file, which is read with these choices. It needs `dry_run`.
 	Table *ListChoices
-	// The next part of the value. That is an image file of up to 32 MiB, a colour as text, or up to 1 MiB of teams as a
-	// JSON array of objects with the fields of BrandingTeam. A team keeps the id that it is sent with, so renaming it does
-	// not change its pin. A team without an id gets one from its name.
+	// The next part of the value. That is an image file of up to 32 MiB, a colour as text, `true` or `false` for
+	// `logo-has-name`, or up to 1 MiB of teams as a JSON array of objects with the fields of BrandingTeam. A team keeps
+	// the id that it is sent with, so renaming it does not change its pin. A team without an id gets one from its name.
 	Data []byte
 }
 
@@ -615,6 +615,8 @@ type SaveBrandingResponse struct {
 	xxx_hidden_Teams       *[]*BrandingTeam       `protobuf:"bytes,4,rep,name=teams,proto3"`
 	xxx_hidden_Preview     *PreviewTeamsResponse  `protobuf:"bytes,5,opt,name=preview,proto3"`
 	xxx_hidden_OtherSheets []string               `protobuf:"bytes,6,rep,name=other_sheets,json=otherSheets,proto3"`
+	xxx_hidden_Losses      *[]*TeamLoss           `protobuf:"bytes,7,rep,name=losses,proto3"`
+	xxx_hidden_LogoHasName bool                   `protobuf:"varint,8,opt,name=logo_has_name,json=logoHasName,proto3"`
 	unknownFields          protoimpl.UnknownFields
 	sizeCache              protoimpl.SizeCache
 }
@@ -688,6 +690,22 @@ func (x *SaveBrandingResponse) GetOtherSheets() []string {
 	return nil
 }
 
+func (x *SaveBrandingResponse) GetLosses() []*TeamLoss {
+	if x != nil {
+		if x.xxx_hidden_Losses != nil {
+			return *x.xxx_hidden_Losses
+		}
+	}
+	return nil
+}
+
+func (x *SaveBrandingResponse) GetLogoHasName() bool {
+	if x != nil {
+		return x.xxx_hidden_LogoHasName
+	}
+	return false
+}
+
 func (x *SaveBrandingResponse) SetVersion(v uint64) {
 	x.xxx_hidden_Version = v
 }
@@ -713,6 +731,14 @@ func (x *SaveBrandingResponse) SetPreview(v *PreviewTeamsResponse) {
 
 func (x *SaveBrandingResponse) SetOtherSheets(v []string) {
 	x.xxx_hidden_OtherSheets = v
+}
+
+func (x *SaveBrandingResponse) SetLosses(v []*TeamLoss) {
+	x.xxx_hidden_Losses = &v
+}
+
+func (x *SaveBrandingResponse) SetLogoHasName(v bool) {
+	x.xxx_hidden_LogoHasName = v
 }
 
 func (x *SaveBrandingResponse) HasShades() bool {
@@ -752,6 +778,10 @@ type SaveBrandingResponse_builder struct {
 	Preview *PreviewTeamsResponse
 	// The names of a workbook's other sheets.
 	OtherSheets []string
+	// After a dry run of `teams` without a table, the current teams that would lose members who have joined.
+	Losses []*TeamLoss
+	// Whether a logo is so wide that it probably spells out the name. It suggests a value for `logo-has-name`.
+	LogoHasName bool
 }
 
 func (b0 SaveBrandingResponse_builder) Build() *SaveBrandingResponse {
@@ -764,6 +794,129 @@ func (b0 SaveBrandingResponse_builder) Build() *SaveBrandingResponse {
 	x.xxx_hidden_Teams = &b.Teams
 	x.xxx_hidden_Preview = b.Preview
 	x.xxx_hidden_OtherSheets = b.OtherSheets
+	x.xxx_hidden_Losses = &b.Losses
+	x.xxx_hidden_LogoHasName = b.LogoHasName
+	return m0
+}
+
+// TeamLoss is what a change of the teams takes from attendees.
+type TeamLoss struct {
+	state                protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Name      string                 `protobuf:"bytes,1,opt,name=name,proto3"`
+	xxx_hidden_Removed   bool                   `protobuf:"varint,2,opt,name=removed,proto3"`
+	xxx_hidden_Members   uint32                 `protobuf:"varint,3,opt,name=members,proto3"`
+	xxx_hidden_Attendees uint32                 `protobuf:"varint,4,opt,name=attendees,proto3"`
+	xxx_hidden_Counted   bool                   `protobuf:"varint,5,opt,name=counted,proto3"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
+}
+
+func (x *TeamLoss) Reset() {
+	*x = TeamLoss{}
+	mi := &file_pinfold_gateway_v1_branding_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TeamLoss) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TeamLoss) ProtoMessage() {}
+
+func (x *TeamLoss) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_branding_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *TeamLoss) GetName() string {
+	if x != nil {
+		return x.xxx_hidden_Name
+	}
+	return ""
+}
+
+func (x *TeamLoss) GetRemoved() bool {
+	if x != nil {
+		return x.xxx_hidden_Removed
+	}
+	return false
+}
+
+func (x *TeamLoss) GetMembers() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Members
+	}
+	return 0
+}
+
+func (x *TeamLoss) GetAttendees() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Attendees
+	}
+	return 0
+}
+
+func (x *TeamLoss) GetCounted() bool {
+	if x != nil {
+		return x.xxx_hidden_Counted
+	}
+	return false
+}
+
+func (x *TeamLoss) SetName(v string) {
+	x.xxx_hidden_Name = v
+}
+
+func (x *TeamLoss) SetRemoved(v bool) {
+	x.xxx_hidden_Removed = v
+}
+
+func (x *TeamLoss) SetMembers(v uint32) {
+	x.xxx_hidden_Members = v
+}
+
+func (x *TeamLoss) SetAttendees(v uint32) {
+	x.xxx_hidden_Attendees = v
+}
+
+func (x *TeamLoss) SetCounted(v bool) {
+	x.xxx_hidden_Counted = v
+}
+
+type TeamLoss_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The team's current name.
+	Name string
+	// Whether the team is removed. Otherwise it loses a name or an alias.
+	Removed bool
+	// The number of guests who have joined and would no longer be members.
+	Members uint32
+	// The number of members and friends of members who would lose the team's pin. No cards are read, so it assumes that
+	// every member shares their organisation with friends.
+	Attendees uint32
+	// Whether `attendees` is known. It is not if the caller has neither the role `support` nor `audit`, or if the friends
+	// could not be listed within 3 seconds.
+	Counted bool
+}
+
+func (b0 TeamLoss_builder) Build() *TeamLoss {
+	m0 := &TeamLoss{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Name = b.Name
+	x.xxx_hidden_Removed = b.Removed
+	x.xxx_hidden_Members = b.Members
+	x.xxx_hidden_Attendees = b.Attendees
+	x.xxx_hidden_Counted = b.Counted
 	return m0
 }
 
@@ -780,7 +933,7 @@ type ColourShades struct {
 
 func (x *ColourShades) Reset() {
 	*x = ColourShades{}
-	mi := &file_pinfold_gateway_v1_branding_proto_msgTypes[6]
+	mi := &file_pinfold_gateway_v1_branding_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -792,7 +945,7 @@ func (x *ColourShades) String() string {
 func (*ColourShades) ProtoMessage() {}
 
 func (x *ColourShades) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_branding_proto_msgTypes[6]
+	mi := &file_pinfold_gateway_v1_branding_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -900,14 +1053,22 @@ const file_pinfold_gateway_v1_branding_proto_rawDesc = "" +
 	"\adry_run\x18\x04 \x01(\bR\x06dryRun\x12\x16\n" +
 	"\x06fitted\x18\x05 \x01(\bR\x06fitted\x125\n" +
 	"\x05table\x18\x06 \x01(\v2\x1f.pinfold.gateway.v1.ListChoicesR\x05table\x12\x12\n" +
-	"\x04data\x18\a \x01(\fR\x04data\"\x9f\x02\n" +
+	"\x04data\x18\a \x01(\fR\x04data\"\xf9\x02\n" +
 	"\x14SaveBrandingResponse\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\x04R\aversion\x12\x14\n" +
 	"\x05image\x18\x02 \x01(\fR\x05image\x128\n" +
 	"\x06shades\x18\x03 \x01(\v2 .pinfold.gateway.v1.ColourShadesR\x06shades\x126\n" +
 	"\x05teams\x18\x04 \x03(\v2 .pinfold.gateway.v1.BrandingTeamR\x05teams\x12B\n" +
 	"\apreview\x18\x05 \x01(\v2(.pinfold.gateway.v1.PreviewTeamsResponseR\apreview\x12!\n" +
-	"\fother_sheets\x18\x06 \x03(\tR\votherSheets\"o\n" +
+	"\fother_sheets\x18\x06 \x03(\tR\votherSheets\x124\n" +
+	"\x06losses\x18\a \x03(\v2\x1c.pinfold.gateway.v1.TeamLossR\x06losses\x12\"\n" +
+	"\rlogo_has_name\x18\b \x01(\bR\vlogoHasName\"\x8a\x01\n" +
+	"\bTeamLoss\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
+	"\aremoved\x18\x02 \x01(\bR\aremoved\x12\x18\n" +
+	"\amembers\x18\x03 \x01(\rR\amembers\x12\x1c\n" +
+	"\tattendees\x18\x04 \x01(\rR\tattendees\x12\x18\n" +
+	"\acounted\x18\x05 \x01(\bR\acounted\"o\n" +
 	"\fColourShades\x12\x12\n" +
 	"\x04fill\x18\x01 \x01(\tR\x04fill\x12\x17\n" +
 	"\aon_fill\x18\x02 \x01(\tR\x06onFill\x12\x19\n" +
@@ -924,7 +1085,7 @@ const file_pinfold_gateway_v1_branding_proto_rawDesc = "" +
 	"(\x01B,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
 
 var file_pinfold_gateway_v1_branding_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_pinfold_gateway_v1_branding_proto_msgTypes = make([]protoimpl.MessageInfo, 7)
+var file_pinfold_gateway_v1_branding_proto_msgTypes = make([]protoimpl.MessageInfo, 8)
 var file_pinfold_gateway_v1_branding_proto_goTypes = []any{
 	(BrandingChange)(0),          // 0: pinfold.gateway.v1.BrandingChange
 	(*GetBrandingRequest)(nil),   // 1: pinfold.gateway.v1.GetBrandingRequest
@@ -933,27 +1094,29 @@ var file_pinfold_gateway_v1_branding_proto_goTypes = []any{
 	(*BrandingTeam)(nil),         // 4: pinfold.gateway.v1.BrandingTeam
 	(*SaveBrandingRequest)(nil),  // 5: pinfold.gateway.v1.SaveBrandingRequest
 	(*SaveBrandingResponse)(nil), // 6: pinfold.gateway.v1.SaveBrandingResponse
-	(*ColourShades)(nil),         // 7: pinfold.gateway.v1.ColourShades
-	(*ListChoices)(nil),          // 8: pinfold.gateway.v1.ListChoices
-	(*PreviewTeamsResponse)(nil), // 9: pinfold.gateway.v1.PreviewTeamsResponse
+	(*TeamLoss)(nil),             // 7: pinfold.gateway.v1.TeamLoss
+	(*ColourShades)(nil),         // 8: pinfold.gateway.v1.ColourShades
+	(*ListChoices)(nil),          // 9: pinfold.gateway.v1.ListChoices
+	(*PreviewTeamsResponse)(nil), // 10: pinfold.gateway.v1.PreviewTeamsResponse
 }
 var file_pinfold_gateway_v1_branding_proto_depIdxs = []int32{
-	3, // 0: pinfold.gateway.v1.GetBrandingResponse.items:type_name -> pinfold.gateway.v1.BrandingItem
-	4, // 1: pinfold.gateway.v1.GetBrandingResponse.teams:type_name -> pinfold.gateway.v1.BrandingTeam
-	0, // 2: pinfold.gateway.v1.SaveBrandingRequest.change:type_name -> pinfold.gateway.v1.BrandingChange
-	8, // 3: pinfold.gateway.v1.SaveBrandingRequest.table:type_name -> pinfold.gateway.v1.ListChoices
-	7, // 4: pinfold.gateway.v1.SaveBrandingResponse.shades:type_name -> pinfold.gateway.v1.ColourShades
-	4, // 5: pinfold.gateway.v1.SaveBrandingResponse.teams:type_name -> pinfold.gateway.v1.BrandingTeam
-	9, // 6: pinfold.gateway.v1.SaveBrandingResponse.preview:type_name -> pinfold.gateway.v1.PreviewTeamsResponse
-	1, // 7: pinfold.gateway.v1.BrandingService.GetBranding:input_type -> pinfold.gateway.v1.GetBrandingRequest
-	5, // 8: pinfold.gateway.v1.BrandingService.SaveBranding:input_type -> pinfold.gateway.v1.SaveBrandingRequest
-	2, // 9: pinfold.gateway.v1.BrandingService.GetBranding:output_type -> pinfold.gateway.v1.GetBrandingResponse
-	6, // 10: pinfold.gateway.v1.BrandingService.SaveBranding:output_type -> pinfold.gateway.v1.SaveBrandingResponse
-	9, // [9:11] is the sub-list for method output_type
-	7, // [7:9] is the sub-list for method input_type
-	7, // [7:7] is the sub-list for extension type_name
-	7, // [7:7] is the sub-list for extension extendee
-	0, // [0:7] is the sub-list for field type_name
+	3,  // 0: pinfold.gateway.v1.GetBrandingResponse.items:type_name -> pinfold.gateway.v1.BrandingItem
+	4,  // 1: pinfold.gateway.v1.GetBrandingResponse.teams:type_name -> pinfold.gateway.v1.BrandingTeam
+	0,  // 2: pinfold.gateway.v1.SaveBrandingRequest.change:type_name -> pinfold.gateway.v1.BrandingChange
+	9,  // 3: pinfold.gateway.v1.SaveBrandingRequest.table:type_name -> pinfold.gateway.v1.ListChoices
+	8,  // 4: pinfold.gateway.v1.SaveBrandingResponse.shades:type_name -> pinfold.gateway.v1.ColourShades
+	4,  // 5: pinfold.gateway.v1.SaveBrandingResponse.teams:type_name -> pinfold.gateway.v1.BrandingTeam
+	10, // 6: pinfold.gateway.v1.SaveBrandingResponse.preview:type_name -> pinfold.gateway.v1.PreviewTeamsResponse
+	7,  // 7: pinfold.gateway.v1.SaveBrandingResponse.losses:type_name -> pinfold.gateway.v1.TeamLoss
+	1,  // 8: pinfold.gateway.v1.BrandingService.GetBranding:input_type -> pinfold.gateway.v1.GetBrandingRequest
+	5,  // 9: pinfold.gateway.v1.BrandingService.SaveBranding:input_type -> pinfold.gateway.v1.SaveBrandingRequest
+	2,  // 10: pinfold.gateway.v1.BrandingService.GetBranding:output_type -> pinfold.gateway.v1.GetBrandingResponse
+	6,  // 11: pinfold.gateway.v1.BrandingService.SaveBranding:output_type -> pinfold.gateway.v1.SaveBrandingResponse
+	10, // [10:12] is the sub-list for method output_type
+	8,  // [8:10] is the sub-list for method input_type
+	8,  // [8:8] is the sub-list for extension type_name
+	8,  // [8:8] is the sub-list for extension extendee
+	0,  // [0:8] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_branding_proto_init() }
@@ -969,7 +1132,7 @@ func file_pinfold_gateway_v1_branding_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_gateway_v1_branding_proto_rawDesc), len(file_pinfold_gateway_v1_branding_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   7,
+			NumMessages:   8,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -28,8 +28,8 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
 // BrandingService lets an organiser save the event's logo, colour, pictures and teams. Each is an item with a name:
-// `logo`, `colour`, `teams`, `picture/ID` for a background, or `team/ID` for a team's picture. A saved item overrides
-// its file in the branding directory until it is reset.
+// `logo`, `logo-has-name`, `colour`, `teams`, `picture/ID` for a background, or `team/ID` for a team's picture. A saved
+// item overrides its file in the branding directory until it is reset.
 type BrandingServiceClient interface {
 	// GetBranding returns the colour and the teams in effect, and the source of each item. It is cheap enough to poll.
 	// `/web/brand.json` has the addresses of the images.
@@ -37,7 +37,8 @@ type BrandingServiceClient interface {
 	// SaveBranding converts and saves one item. The first message has the settings, and any message may have a part of the
 	// data. The call is idempotent. It fails with `STALE` if the item has another version and another value, and with
 	// `UPLOAD_TOO_LARGE` if all saved items together would exceed 32 MiB. If one team of a list is invalid, the error's
-	// metadata `team` has its index.
+	// metadata `team` has its index, and `problem` is `no_name`, `long_name` or `taken`. With `taken`, `other` has the
+	// name of the other team.
 	SaveBranding(ctx context.Context, opts ...grpc.CallOption) (grpc.ClientStreamingClient[SaveBrandingRequest, SaveBrandingResponse], error)
 }
 
@@ -77,8 +78,8 @@ type BrandingService_SaveBrandingClient = grpc.ClientStreamingClient[SaveBrandin
 // for forward compatibility.
 //
 // BrandingService lets an organiser save the event's logo, colour, pictures and teams. Each is an item with a name:
-// `logo`, `colour`, `teams`, `picture/ID` for a background, or `team/ID` for a team's picture. A saved item overrides
-// its file in the branding directory until it is reset.
+// `logo`, `logo-has-name`, `colour`, `teams`, `picture/ID` for a background, or `team/ID` for a team's picture. A saved
+// item overrides its file in the branding directory until it is reset.
 type BrandingServiceServer interface {
 	// GetBranding returns the colour and the teams in effect, and the source of each item. It is cheap enough to poll.
 	// `/web/brand.json` has the addresses of the images.
@@ -86,7 +87,8 @@ type BrandingServiceServer interface {
 	// SaveBranding converts and saves one item. The first message has the settings, and any message may have a part of the
 	// data. The call is idempotent. It fails with `STALE` if the item has another version and another value, and with
 	// `UPLOAD_TOO_LARGE` if all saved items together would exceed 32 MiB. If one team of a list is invalid, the error's
-	// metadata `team` has its index.
+	// metadata `team` has its index, and `problem` is `no_name`, `long_name` or `taken`. With `taken`, `other` has the
+	// name of the other team.
 	SaveBranding(grpc.ClientStreamingServer[SaveBrandingRequest, SaveBrandingResponse]) error
 	mustEmbedUnimplementedBrandingServiceServer()
 }

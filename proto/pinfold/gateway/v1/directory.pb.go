@@ -41,6 +41,7 @@ type DirectoryLink struct {
 	xxx_hidden_State           InvitationState        `protobuf:"varint,15,opt,name=state,proto3,enum=pinfold.gateway.v1.InvitationState"`
 	xxx_hidden_Listed          *Attendee              `protobuf:"bytes,16,opt,name=listed,proto3"`
 	xxx_hidden_CancelledByHand bool                   `protobuf:"varint,17,opt,name=cancelled_by_hand,json=cancelledByHand,proto3"`
+	xxx_hidden_Deleted         bool                   `protobuf:"varint,18,opt,name=deleted,proto3"`
 	unknownFields              protoimpl.UnknownFields
 	sizeCache                  protoimpl.SizeCache
 }
@@ -191,6 +192,13 @@ func (x *DirectoryLink) GetCancelledByHand() bool {
 	return false
 }
 
+func (x *DirectoryLink) GetDeleted() bool {
+	if x != nil {
+		return x.xxx_hidden_Deleted
+	}
+	return false
+}
+
 func (x *DirectoryLink) SetId(v string) {
 	x.xxx_hidden_Id = v
 }
@@ -257,6 +265,10 @@ func (x *DirectoryLink) SetListed(v *Attendee) {
 
 func (x *DirectoryLink) SetCancelledByHand(v bool) {
 	x.xxx_hidden_CancelledByHand = v
+}
+
+func (x *DirectoryLink) SetDeleted(v bool) {
+	x.xxx_hidden_Deleted = v
 }
 
 func (x *DirectoryLink) HasAttendee() bool {
@@ -330,6 +342,8 @@ type DirectoryLink_builder struct {
 	Listed *Attendee
 	// In a response: whether `ChangeGuests` has cancelled the invitation, so that an import must not reinstate it.
 	CancelledByHand bool
+	// In a response: as in `CheckedInvitation`.
+	Deleted bool
 }
 
 func (b0 DirectoryLink_builder) Build() *DirectoryLink {
@@ -353,6 +367,7 @@ func (b0 DirectoryLink_builder) Build() *DirectoryLink {
 	x.xxx_hidden_State = b.State
 	x.xxx_hidden_Listed = b.Listed
 	x.xxx_hidden_CancelledByHand = b.CancelledByHand
+	x.xxx_hidden_Deleted = b.Deleted
 	return m0
 }
 
@@ -1434,7 +1449,7 @@ var File_pinfold_gateway_v1_directory_proto protoreflect.FileDescriptor
 
 const file_pinfold_gateway_v1_directory_proto_rawDesc = "" +
 	"\n" +
-	"\"pinfold/gateway/v1/directory.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a\x1epinfold/gateway/v1/guest.proto\x1a\x1fpinfold/gateway/v1/import.proto\x1a#pinfold/gateway/v1/invitation.proto\"\xf3\x04\n" +
+	"\"pinfold/gateway/v1/directory.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a\x1epinfold/gateway/v1/guest.proto\x1a\x1fpinfold/gateway/v1/import.proto\x1a#pinfold/gateway/v1/invitation.proto\"\x8d\x05\n" +
 	"\rDirectoryLink\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04code\x18\x02 \x01(\tR\x04code\x128\n" +
@@ -1456,7 +1471,8 @@ const file_pinfold_gateway_v1_directory_proto_rawDesc = "" +
 	"\x05lists\x18\x0e \x03(\v2\x1e.pinfold.gateway.v1.MembershipR\x05lists\x129\n" +
 	"\x05state\x18\x0f \x01(\x0e2#.pinfold.gateway.v1.InvitationStateR\x05state\x124\n" +
 	"\x06listed\x18\x10 \x01(\v2\x1c.pinfold.gateway.v1.AttendeeR\x06listed\x12*\n" +
-	"\x11cancelled_by_hand\x18\x11 \x01(\bR\x0fcancelledByHand\"O\n" +
+	"\x11cancelled_by_hand\x18\x11 \x01(\bR\x0fcancelledByHand\x12\x18\n" +
+	"\adeleted\x18\x12 \x01(\bR\adeleted\"O\n" +
 	"\n" +
 	"Membership\x12\x12\n" +
 	"\x04list\x18\x01 \x01(\tR\x04list\x12\x12\n" +

@@ -149,6 +149,62 @@ func (x MailState) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
+// GuestOrigin says why someone who has joined has no invitation.
+type GuestOrigin int32
+
+const (
+	// The guest has an invitation.
+	GuestOrigin_GUEST_ORIGIN_UNSPECIFIED GuestOrigin = 0
+	// They joined with a poster.
+	GuestOrigin_GUEST_ORIGIN_POSTER GuestOrigin = 1
+	// They joined with a plain join code, or their invitation was removed.
+	GuestOrigin_GUEST_ORIGIN_CODE GuestOrigin = 2
+	// They joined with a hardware pin.
+	GuestOrigin_GUEST_ORIGIN_HARDWARE_PIN GuestOrigin = 3
+	// Their account was erased. It still counts as joined, as in the overview and the report.
+	GuestOrigin_GUEST_ORIGIN_ERASED GuestOrigin = 4
+)
+
+// Enum value maps for GuestOrigin.
+var (
+	GuestOrigin_name = map[int32]string{
+		0: "GUEST_ORIGIN_UNSPECIFIED",
+		1: "GUEST_ORIGIN_POSTER",
+		2: "GUEST_ORIGIN_CODE",
+		3: "GUEST_ORIGIN_HARDWARE_PIN",
+		4: "GUEST_ORIGIN_ERASED",
+	}
+	GuestOrigin_value = map[string]int32{
+		"GUEST_ORIGIN_UNSPECIFIED":  0,
+		"GUEST_ORIGIN_POSTER":       1,
+		"GUEST_ORIGIN_CODE":         2,
+		"GUEST_ORIGIN_HARDWARE_PIN": 3,
+		"GUEST_ORIGIN_ERASED":       4,
+	}
+)
+
+func (x GuestOrigin) Enum() *GuestOrigin {
+	p := new(GuestOrigin)
+	*p = x
+	return p
+}
+
+func (x GuestOrigin) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (GuestOrigin) Descriptor() protoreflect.EnumDescriptor {
+	return file_pinfold_gateway_v1_guest_proto_enumTypes[2].Descriptor()
+}
+
+func (GuestOrigin) Type() protoreflect.EnumType {
+	return &file_pinfold_gateway_v1_guest_proto_enumTypes[2]
+}
+
+func (x GuestOrigin) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
 // GuestAction is a change that applies to many guests.
 type GuestAction int32
 
@@ -193,11 +249,11 @@ func (x GuestAction) String() string {
 }
 
 func (GuestAction) Descriptor() protoreflect.EnumDescriptor {
-	return file_pinfold_gateway_v1_guest_proto_enumTypes[2].Descriptor()
+	return file_pinfold_gateway_v1_guest_proto_enumTypes[3].Descriptor()
 }
 
 func (GuestAction) Type() protoreflect.EnumType {
-	return &file_pinfold_gateway_v1_guest_proto_enumTypes[2]
+	return &file_pinfold_gateway_v1_guest_proto_enumTypes[3]
 }
 
 func (x GuestAction) Number() protoreflect.EnumNumber {
@@ -252,18 +308,18 @@ func (x PrintKind) String() string {
 }
 
 func (PrintKind) Descriptor() protoreflect.EnumDescriptor {
-	return file_pinfold_gateway_v1_guest_proto_enumTypes[3].Descriptor()
+	return file_pinfold_gateway_v1_guest_proto_enumTypes[4].Descriptor()
 }
 
 func (PrintKind) Type() protoreflect.EnumType {
-	return &file_pinfold_gateway_v1_guest_proto_enumTypes[3]
+	return &file_pinfold_gateway_v1_guest_proto_enumTypes[4]
 }
 
 func (x PrintKind) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
-// Guest is an invited person, or an anonymous invitation.
+// Guest is an invited person or an anonymous invitation. With `everyone`, it can also be a wearer without an invitation.
 type Guest struct {
 	state                  protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Id          string                 `protobuf:"bytes,1,opt,name=id,proto3"`
@@ -279,6 +335,9 @@ type Guest struct {
 	xxx_hidden_Badge       string                 `protobuf:"bytes,11,opt,name=badge,proto3"`
 	xxx_hidden_Wearer      string                 `protobuf:"bytes,12,opt,name=wearer,proto3"`
 	xxx_hidden_Team        string                 `protobuf:"bytes,13,opt,name=team,proto3"`
+	xxx_hidden_HandedOut   bool                   `protobuf:"varint,14,opt,name=handed_out,json=handedOut,proto3"`
+	xxx_hidden_Origin      GuestOrigin            `protobuf:"varint,15,opt,name=origin,proto3,enum=pinfold.gateway.v1.GuestOrigin"`
+	xxx_hidden_PublicName  string                 `protobuf:"bytes,16,opt,name=public_name,json=publicName,proto3"`
 	unknownFields          protoimpl.UnknownFields
 	sizeCache              protoimpl.SizeCache
 }
@@ -399,6 +458,27 @@ func (x *Guest) GetTeam() string {
 	return ""
 }
 
+func (x *Guest) GetHandedOut() bool {
+	if x != nil {
+		return x.xxx_hidden_HandedOut
+	}
+	return false
+}
+
+func (x *Guest) GetOrigin() GuestOrigin {
+	if x != nil {
+		return x.xxx_hidden_Origin
+	}
+	return GuestOrigin_GUEST_ORIGIN_UNSPECIFIED
+}
+
+func (x *Guest) GetPublicName() string {
+	if x != nil {
+		return x.xxx_hidden_PublicName
+	}
+	return ""
+}
+
 func (x *Guest) SetId(v string) {
 	x.xxx_hidden_Id = v
 }
@@ -451,6 +531,18 @@ func (x *Guest) SetTeam(v string) {
 	x.xxx_hidden_Team = v
 }
 
+func (x *Guest) SetHandedOut(v bool) {
+	x.xxx_hidden_HandedOut = v
+}
+
+func (x *Guest) SetOrigin(v GuestOrigin) {
+	x.xxx_hidden_Origin = v
+}
+
+func (x *Guest) SetPublicName(v string) {
+	x.xxx_hidden_PublicName = v
+}
+
 func (x *Guest) HasAttendee() bool {
 	if x == nil {
 		return false
@@ -465,7 +557,7 @@ func (x *Guest) ClearAttendee() {
 type Guest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The invitation's id.
+	// The invitation's id. A wearer without an invitation has an id of the same form, which only selections accept.
 	Id string
 	// The details.
 	Attendee *Attendee
@@ -491,6 +583,14 @@ type Guest_builder struct {
 	Wearer string
 	// The name of the team that the guest's organisation matches, if any. An export of personal data leaves it out.
 	Team string
+	// Whether the help desk handed out the current link, to a walk-in or as a replacement, and it still works. The state
+	// is then `GUEST_STATE_NO_LINK`.
+	HandedOut bool
+	// Set for a wearer without an invitation, whose state is `GUEST_STATE_JOINED`.
+	Origin GuestOrigin
+	// The name that the wearer shows on the wall or in the ranking. It is set only with `everyone`, and only if
+	// `attendee` has no name.
+	PublicName string
 }
 
 func (b0 Guest_builder) Build() *Guest {
@@ -510,6 +610,9 @@ func (b0 Guest_builder) Build() *Guest {
 	x.xxx_hidden_Badge = b.Badge
 	x.xxx_hidden_Wearer = b.Wearer
 	x.xxx_hidden_Team = b.Team
+	x.xxx_hidden_HandedOut = b.HandedOut
+	x.xxx_hidden_Origin = b.Origin
+	x.xxx_hidden_PublicName = b.PublicName
 	return m0
 }
 
@@ -631,7 +734,7 @@ type GuestSelection_builder struct {
 	// The mail states to match.
 	Mail []MailState
 	// Match only the guests who need an organiser's attention: those who are withheld, doubtful, unconfirmed or without a
-	// link, and those who are ready but whose mail failed or was rejected.
+	// link, and those who are ready but whose mail failed or was rejected. A link that was handed out is no problem.
 	Problems bool
 }
 
@@ -648,7 +751,7 @@ func (b0 GuestSelection_builder) Build() *GuestSelection {
 	return m0
 }
 
-// GuestCount is the number of guests with one state and one mail state.
+// GuestCount is the number of guests with one state, one mail state and one value of `problem`.
 type GuestCount struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_State   GuestState             `protobuf:"varint,1,opt,name=state,proto3,enum=pinfold.gateway.v1.GuestState"`
@@ -757,6 +860,7 @@ type ListGuestsRequest struct {
 	xxx_hidden_Selection *GuestSelection        `protobuf:"bytes,1,opt,name=selection,proto3"`
 	xxx_hidden_PageSize  int32                  `protobuf:"varint,2,opt,name=page_size,json=pageSize,proto3"`
 	xxx_hidden_PageToken string                 `protobuf:"bytes,3,opt,name=page_token,json=pageToken,proto3"`
+	xxx_hidden_Everyone  bool                   `protobuf:"varint,4,opt,name=everyone,proto3"`
 	unknownFields        protoimpl.UnknownFields
 	sizeCache            protoimpl.SizeCache
 }
@@ -807,6 +911,13 @@ func (x *ListGuestsRequest) GetPageToken() string {
 	return ""
 }
 
+func (x *ListGuestsRequest) GetEveryone() bool {
+	if x != nil {
+		return x.xxx_hidden_Everyone
+	}
+	return false
+}
+
 func (x *ListGuestsRequest) SetSelection(v *GuestSelection) {
 	x.xxx_hidden_Selection = v
 }
@@ -817,6 +928,10 @@ func (x *ListGuestsRequest) SetPageSize(v int32) {
 
 func (x *ListGuestsRequest) SetPageToken(v string) {
 	x.xxx_hidden_PageToken = v
+}
+
+func (x *ListGuestsRequest) SetEveryone(v bool) {
+	x.xxx_hidden_Everyone = v
 }
 
 func (x *ListGuestsRequest) HasSelection() bool {
@@ -839,6 +954,9 @@ type ListGuestsRequest_builder struct {
 	PageSize int32
 	// The `next_page_token` of the previous page.
 	PageToken string
+	// Also list the wearers who have no invitation, until the event is finished. The selection's `query` then also
+	// searches `public_name`.
+	Everyone bool
 }
 
 func (b0 ListGuestsRequest_builder) Build() *ListGuestsRequest {
@@ -848,6 +966,7 @@ func (b0 ListGuestsRequest_builder) Build() *ListGuestsRequest {
 	x.xxx_hidden_Selection = b.Selection
 	x.xxx_hidden_PageSize = b.PageSize
 	x.xxx_hidden_PageToken = b.PageToken
+	x.xxx_hidden_Everyone = b.Everyone
 	return m0
 }
 
@@ -1132,11 +1251,12 @@ func (b0 ListGuestListsRequest_builder) Build() *ListGuestListsRequest {
 }
 
 type ListGuestListsResponse struct {
-	state                protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Lists     *[]*GuestList          `protobuf:"bytes,1,rep,name=lists,proto3"`
-	xxx_hidden_Importing bool                   `protobuf:"varint,2,opt,name=importing,proto3"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
+	state                   protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Lists        *[]*GuestList          `protobuf:"bytes,1,rep,name=lists,proto3"`
+	xxx_hidden_Importing    bool                   `protobuf:"varint,2,opt,name=importing,proto3"`
+	xxx_hidden_LatestImport *LatestImport          `protobuf:"bytes,3,opt,name=latest_import,json=latestImport,proto3"`
+	unknownFields           protoimpl.UnknownFields
+	sizeCache               protoimpl.SizeCache
 }
 
 func (x *ListGuestListsResponse) Reset() {
@@ -1180,12 +1300,34 @@ func (x *ListGuestListsResponse) GetImporting() bool {
 	return false
 }
 
+func (x *ListGuestListsResponse) GetLatestImport() *LatestImport {
+	if x != nil {
+		return x.xxx_hidden_LatestImport
+	}
+	return nil
+}
+
 func (x *ListGuestListsResponse) SetLists(v []*GuestList) {
 	x.xxx_hidden_Lists = &v
 }
 
 func (x *ListGuestListsResponse) SetImporting(v bool) {
 	x.xxx_hidden_Importing = v
+}
+
+func (x *ListGuestListsResponse) SetLatestImport(v *LatestImport) {
+	x.xxx_hidden_LatestImport = v
+}
+
+func (x *ListGuestListsResponse) HasLatestImport() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_LatestImport != nil
+}
+
+func (x *ListGuestListsResponse) ClearLatestImport() {
+	x.xxx_hidden_LatestImport = nil
 }
 
 type ListGuestListsResponse_builder struct {
@@ -1195,6 +1337,8 @@ type ListGuestListsResponse_builder struct {
 	Lists []*GuestList
 	// Whether any gateway is applying an import.
 	Importing bool
+	// The latest import, if it can be undone.
+	LatestImport *LatestImport
 }
 
 func (b0 ListGuestListsResponse_builder) Build() *ListGuestListsResponse {
@@ -1203,6 +1347,319 @@ func (b0 ListGuestListsResponse_builder) Build() *ListGuestListsResponse {
 	_, _ = b, x
 	x.xxx_hidden_Lists = &b.Lists
 	x.xxx_hidden_Importing = b.Importing
+	x.xxx_hidden_LatestImport = b.LatestImport
+	return m0
+}
+
+// LatestImport is an import that `UndoImport` can undo.
+type LatestImport struct {
+	state                   protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_StartedMs    int64                  `protobuf:"varint,1,opt,name=started_ms,json=startedMs,proto3"`
+	xxx_hidden_List         string                 `protobuf:"bytes,2,opt,name=list,proto3"`
+	xxx_hidden_Undoing      bool                   `protobuf:"varint,3,opt,name=undoing,proto3"`
+	xxx_hidden_PartlyUndone bool                   `protobuf:"varint,4,opt,name=partly_undone,json=partlyUndone,proto3"`
+	unknownFields           protoimpl.UnknownFields
+	sizeCache               protoimpl.SizeCache
+}
+
+func (x *LatestImport) Reset() {
+	*x = LatestImport{}
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LatestImport) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LatestImport) ProtoMessage() {}
+
+func (x *LatestImport) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *LatestImport) GetStartedMs() int64 {
+	if x != nil {
+		return x.xxx_hidden_StartedMs
+	}
+	return 0
+}
+
+func (x *LatestImport) GetList() string {
+	if x != nil {
+		return x.xxx_hidden_List
+	}
+	return ""
+}
+
+func (x *LatestImport) GetUndoing() bool {
+	if x != nil {
+		return x.xxx_hidden_Undoing
+	}
+	return false
+}
+
+func (x *LatestImport) GetPartlyUndone() bool {
+	if x != nil {
+		return x.xxx_hidden_PartlyUndone
+	}
+	return false
+}
+
+func (x *LatestImport) SetStartedMs(v int64) {
+	x.xxx_hidden_StartedMs = v
+}
+
+func (x *LatestImport) SetList(v string) {
+	x.xxx_hidden_List = v
+}
+
+func (x *LatestImport) SetUndoing(v bool) {
+	x.xxx_hidden_Undoing = v
+}
+
+func (x *LatestImport) SetPartlyUndone(v bool) {
+	x.xxx_hidden_PartlyUndone = v
+}
+
+type LatestImport_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// When the import began, in milliseconds since the Unix epoch. No two imports have the same value.
+	StartedMs int64
+	// The list's name.
+	List string
+	// Whether any gateway is undoing the import.
+	Undoing bool
+	// Whether an undo was interrupted, and needs to be repeated.
+	PartlyUndone bool
+}
+
+func (b0 LatestImport_builder) Build() *LatestImport {
+	m0 := &LatestImport{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_StartedMs = b.StartedMs
+	x.xxx_hidden_List = b.List
+	x.xxx_hidden_Undoing = b.Undoing
+	x.xxx_hidden_PartlyUndone = b.PartlyUndone
+	return m0
+}
+
+type UndoImportRequest struct {
+	state                protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_StartedMs int64                  `protobuf:"varint,1,opt,name=started_ms,json=startedMs,proto3"`
+	xxx_hidden_DryRun    bool                   `protobuf:"varint,2,opt,name=dry_run,json=dryRun,proto3"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
+}
+
+func (x *UndoImportRequest) Reset() {
+	*x = UndoImportRequest{}
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UndoImportRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UndoImportRequest) ProtoMessage() {}
+
+func (x *UndoImportRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *UndoImportRequest) GetStartedMs() int64 {
+	if x != nil {
+		return x.xxx_hidden_StartedMs
+	}
+	return 0
+}
+
+func (x *UndoImportRequest) GetDryRun() bool {
+	if x != nil {
+		return x.xxx_hidden_DryRun
+	}
+	return false
+}
+
+func (x *UndoImportRequest) SetStartedMs(v int64) {
+	x.xxx_hidden_StartedMs = v
+}
+
+func (x *UndoImportRequest) SetDryRun(v bool) {
+	x.xxx_hidden_DryRun = v
+}
+
+type UndoImportRequest_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The `started_ms` of the latest import.
+	StartedMs int64
+	// Return the numbers, and change nothing.
+	DryRun bool
+}
+
+func (b0 UndoImportRequest_builder) Build() *UndoImportRequest {
+	m0 := &UndoImportRequest{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_StartedMs = b.StartedMs
+	x.xxx_hidden_DryRun = b.DryRun
+	return m0
+}
+
+// UndoImportResponse counts the guests that the import created or changed, and that no earlier call has dealt with.
+type UndoImportResponse struct {
+	state               protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Deleted  uint32                 `protobuf:"varint,1,opt,name=deleted,proto3"`
+	xxx_hidden_Mailed   uint32                 `protobuf:"varint,2,opt,name=mailed,proto3"`
+	xxx_hidden_Restored uint32                 `protobuf:"varint,3,opt,name=restored,proto3"`
+	xxx_hidden_NewLinks uint32                 `protobuf:"varint,4,opt,name=new_links,json=newLinks,proto3"`
+	xxx_hidden_Joined   uint32                 `protobuf:"varint,5,opt,name=joined,proto3"`
+	xxx_hidden_Kept     uint32                 `protobuf:"varint,6,opt,name=kept,proto3"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
+}
+
+func (x *UndoImportResponse) Reset() {
+	*x = UndoImportResponse{}
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UndoImportResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UndoImportResponse) ProtoMessage() {}
+
+func (x *UndoImportResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *UndoImportResponse) GetDeleted() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Deleted
+	}
+	return 0
+}
+
+func (x *UndoImportResponse) GetMailed() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Mailed
+	}
+	return 0
+}
+
+func (x *UndoImportResponse) GetRestored() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Restored
+	}
+	return 0
+}
+
+func (x *UndoImportResponse) GetNewLinks() uint32 {
+	if x != nil {
+		return x.xxx_hidden_NewLinks
+	}
+	return 0
+}
+
+func (x *UndoImportResponse) GetJoined() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Joined
+	}
+	return 0
+}
+
+func (x *UndoImportResponse) GetKept() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Kept
+	}
+	return 0
+}
+
+func (x *UndoImportResponse) SetDeleted(v uint32) {
+	x.xxx_hidden_Deleted = v
+}
+
+func (x *UndoImportResponse) SetMailed(v uint32) {
+	x.xxx_hidden_Mailed = v
+}
+
+func (x *UndoImportResponse) SetRestored(v uint32) {
+	x.xxx_hidden_Restored = v
+}
+
+func (x *UndoImportResponse) SetNewLinks(v uint32) {
+	x.xxx_hidden_NewLinks = v
+}
+
+func (x *UndoImportResponse) SetJoined(v uint32) {
+	x.xxx_hidden_Joined = v
+}
+
+func (x *UndoImportResponse) SetKept(v uint32) {
+	x.xxx_hidden_Kept = v
+}
+
+type UndoImportResponse_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The new guests who are deleted.
+	Deleted uint32
+	// Those of `deleted` whose link was mailed.
+	Mailed uint32
+	// The earlier guests who get back their details, state and place on the list.
+	Restored uint32
+	// Those of `restored` who need to be sent a new link, because the import replaced theirs or it was mailed to the
+	// imported address.
+	NewLinks uint32
+	// The guests who stay as they are, because they have joined.
+	Joined uint32
+	// The new guests who stay, because staff have edited them or reissued their link, or another list has them.
+	Kept uint32
+}
+
+func (b0 UndoImportResponse_builder) Build() *UndoImportResponse {
+	m0 := &UndoImportResponse{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Deleted = b.Deleted
+	x.xxx_hidden_Mailed = b.Mailed
+	x.xxx_hidden_Restored = b.Restored
+	x.xxx_hidden_NewLinks = b.NewLinks
+	x.xxx_hidden_Joined = b.Joined
+	x.xxx_hidden_Kept = b.Kept
 	return m0
 }
 
@@ -1215,7 +1672,7 @@ type DeleteGuestListRequest struct {
 
 func (x *DeleteGuestListRequest) Reset() {
 	*x = DeleteGuestListRequest{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[8]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1227,7 +1684,7 @@ func (x *DeleteGuestListRequest) String() string {
 func (*DeleteGuestListRequest) ProtoMessage() {}
 
 func (x *DeleteGuestListRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[8]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1272,7 +1729,7 @@ type DeleteGuestListResponse struct {
 
 func (x *DeleteGuestListResponse) Reset() {
 	*x = DeleteGuestListResponse{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[9]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1284,7 +1741,7 @@ func (x *DeleteGuestListResponse) String() string {
 func (*DeleteGuestListResponse) ProtoMessage() {}
 
 func (x *DeleteGuestListResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[9]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1321,7 +1778,7 @@ type ImportOptions struct {
 
 func (x *ImportOptions) Reset() {
 	*x = ImportOptions{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[10]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1333,7 +1790,7 @@ func (x *ImportOptions) String() string {
 func (*ImportOptions) ProtoMessage() {}
 
 func (x *ImportOptions) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[10]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1449,7 +1906,7 @@ type ImportGuestsRequest struct {
 
 func (x *ImportGuestsRequest) Reset() {
 	*x = ImportGuestsRequest{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[11]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1461,7 +1918,7 @@ func (x *ImportGuestsRequest) String() string {
 func (*ImportGuestsRequest) ProtoMessage() {}
 
 func (x *ImportGuestsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[11]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1555,13 +2012,14 @@ type ImportGuestsResponse struct {
 	xxx_hidden_Notices       *[]*Notice             `protobuf:"bytes,11,rep,name=notices,proto3"`
 	xxx_hidden_Created       uint32                 `protobuf:"varint,12,opt,name=created,proto3"`
 	xxx_hidden_Groups        *[]*ImportGroup        `protobuf:"bytes,13,rep,name=groups,proto3"`
+	xxx_hidden_Sample        *FileSample            `protobuf:"bytes,14,opt,name=sample,proto3"`
 	unknownFields            protoimpl.UnknownFields
 	sizeCache                protoimpl.SizeCache
 }
 
 func (x *ImportGuestsResponse) Reset() {
 	*x = ImportGuestsResponse{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[12]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1573,7 +2031,7 @@ func (x *ImportGuestsResponse) String() string {
 func (*ImportGuestsResponse) ProtoMessage() {}
 
 func (x *ImportGuestsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[12]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1685,6 +2143,13 @@ func (x *ImportGuestsResponse) GetGroups() []*ImportGroup {
 	return nil
 }
 
+func (x *ImportGuestsResponse) GetSample() *FileSample {
+	if x != nil {
+		return x.xxx_hidden_Sample
+	}
+	return nil
+}
+
 func (x *ImportGuestsResponse) SetToken(v string) {
 	x.xxx_hidden_Token = v
 }
@@ -1737,6 +2202,10 @@ func (x *ImportGuestsResponse) SetGroups(v []*ImportGroup) {
 	x.xxx_hidden_Groups = &v
 }
 
+func (x *ImportGuestsResponse) SetSample(v *FileSample) {
+	x.xxx_hidden_Sample = v
+}
+
 func (x *ImportGuestsResponse) HasProblem() bool {
 	if x == nil {
 		return false
@@ -1751,12 +2220,23 @@ func (x *ImportGuestsResponse) HasChoices() bool {
 	return x.xxx_hidden_Choices != nil
 }
 
+func (x *ImportGuestsResponse) HasSample() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Sample != nil
+}
+
 func (x *ImportGuestsResponse) ClearProblem() {
 	x.xxx_hidden_Problem = nil
 }
 
 func (x *ImportGuestsResponse) ClearChoices() {
 	x.xxx_hidden_Choices = nil
+}
+
+func (x *ImportGuestsResponse) ClearSample() {
+	x.xxx_hidden_Sample = nil
 }
 
 type ImportGuestsResponse_builder struct {
@@ -1788,6 +2268,8 @@ type ImportGuestsResponse_builder struct {
 	Created uint32
 	// The people who are affected or need attention. Empty groups are left out.
 	Groups []*ImportGroup
+	// The file's first rows. It is also set if `problem` is, unless the file is not a table.
+	Sample *FileSample
 }
 
 func (b0 ImportGuestsResponse_builder) Build() *ImportGuestsResponse {
@@ -1807,6 +2289,7 @@ func (b0 ImportGuestsResponse_builder) Build() *ImportGuestsResponse {
 	x.xxx_hidden_Notices = &b.Notices
 	x.xxx_hidden_Created = b.Created
 	x.xxx_hidden_Groups = &b.Groups
+	x.xxx_hidden_Sample = b.Sample
 	return m0
 }
 
@@ -1822,7 +2305,7 @@ type ImportGroup struct {
 
 func (x *ImportGroup) Reset() {
 	*x = ImportGroup{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[13]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1834,7 +2317,7 @@ func (x *ImportGroup) String() string {
 func (*ImportGroup) ProtoMessage() {}
 
 func (x *ImportGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[13]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1919,7 +2402,7 @@ type ImportedPerson struct {
 
 func (x *ImportedPerson) Reset() {
 	*x = ImportedPerson{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[14]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1931,7 +2414,7 @@ func (x *ImportedPerson) String() string {
 func (*ImportedPerson) ProtoMessage() {}
 
 func (x *ImportedPerson) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[14]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2086,7 +2569,7 @@ type AddGuestRequest struct {
 
 func (x *AddGuestRequest) Reset() {
 	*x = AddGuestRequest{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[15]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2098,7 +2581,7 @@ func (x *AddGuestRequest) String() string {
 func (*AddGuestRequest) ProtoMessage() {}
 
 func (x *AddGuestRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[15]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2155,7 +2638,7 @@ type AddGuestResponse struct {
 
 func (x *AddGuestResponse) Reset() {
 	*x = AddGuestResponse{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[16]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2167,7 +2650,7 @@ func (x *AddGuestResponse) String() string {
 func (*AddGuestResponse) ProtoMessage() {}
 
 func (x *AddGuestResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[16]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2227,7 +2710,7 @@ type EditGuestRequest struct {
 
 func (x *EditGuestRequest) Reset() {
 	*x = EditGuestRequest{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[17]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2239,7 +2722,7 @@ func (x *EditGuestRequest) String() string {
 func (*EditGuestRequest) ProtoMessage() {}
 
 func (x *EditGuestRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[17]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2349,7 +2832,7 @@ type EditGuestResponse struct {
 
 func (x *EditGuestResponse) Reset() {
 	*x = EditGuestResponse{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[18]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2361,7 +2844,7 @@ func (x *EditGuestResponse) String() string {
 func (*EditGuestResponse) ProtoMessage() {}
 
 func (x *EditGuestResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[18]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2409,6 +2892,137 @@ func (b0 EditGuestResponse_builder) Build() *EditGuestResponse {
 	return m0
 }
 
+type CorrectNameRequest struct {
+	state           protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Id   string                 `protobuf:"bytes,1,opt,name=id,proto3"`
+	xxx_hidden_Name string                 `protobuf:"bytes,2,opt,name=name,proto3"`
+	xxx_hidden_Was  string                 `protobuf:"bytes,3,opt,name=was,proto3"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
+}
+
+func (x *CorrectNameRequest) Reset() {
+	*x = CorrectNameRequest{}
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[22]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CorrectNameRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CorrectNameRequest) ProtoMessage() {}
+
+func (x *CorrectNameRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[22]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *CorrectNameRequest) GetId() string {
+	if x != nil {
+		return x.xxx_hidden_Id
+	}
+	return ""
+}
+
+func (x *CorrectNameRequest) GetName() string {
+	if x != nil {
+		return x.xxx_hidden_Name
+	}
+	return ""
+}
+
+func (x *CorrectNameRequest) GetWas() string {
+	if x != nil {
+		return x.xxx_hidden_Was
+	}
+	return ""
+}
+
+func (x *CorrectNameRequest) SetId(v string) {
+	x.xxx_hidden_Id = v
+}
+
+func (x *CorrectNameRequest) SetName(v string) {
+	x.xxx_hidden_Name = v
+}
+
+func (x *CorrectNameRequest) SetWas(v string) {
+	x.xxx_hidden_Was = v
+}
+
+type CorrectNameRequest_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The invitation's id.
+	Id string
+	// The new name, of 1 to 256 bytes.
+	Name string
+	// The name that the caller has read. If the guest now has another, the call fails with `STALE`.
+	Was string
+}
+
+func (b0 CorrectNameRequest_builder) Build() *CorrectNameRequest {
+	m0 := &CorrectNameRequest{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Id = b.Id
+	x.xxx_hidden_Name = b.Name
+	x.xxx_hidden_Was = b.Was
+	return m0
+}
+
+type CorrectNameResponse struct {
+	state         protoimpl.MessageState `protogen:"opaque.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CorrectNameResponse) Reset() {
+	*x = CorrectNameResponse{}
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[23]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CorrectNameResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CorrectNameResponse) ProtoMessage() {}
+
+func (x *CorrectNameResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[23]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+type CorrectNameResponse_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+}
+
+func (b0 CorrectNameResponse_builder) Build() *CorrectNameResponse {
+	m0 := &CorrectNameResponse{}
+	b, x := &b0, m0
+	_, _ = b, x
+	return m0
+}
+
 type ChangeGuestsRequest struct {
 	state                protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Selection *GuestSelection        `protobuf:"bytes,1,opt,name=selection,proto3"`
@@ -2419,7 +3033,7 @@ type ChangeGuestsRequest struct {
 
 func (x *ChangeGuestsRequest) Reset() {
 	*x = ChangeGuestsRequest{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[19]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2431,7 +3045,7 @@ func (x *ChangeGuestsRequest) String() string {
 func (*ChangeGuestsRequest) ProtoMessage() {}
 
 func (x *ChangeGuestsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[19]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2502,7 +3116,7 @@ type ChangeGuestsResponse struct {
 
 func (x *ChangeGuestsResponse) Reset() {
 	*x = ChangeGuestsResponse{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[20]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2514,7 +3128,7 @@ func (x *ChangeGuestsResponse) String() string {
 func (*ChangeGuestsResponse) ProtoMessage() {}
 
 func (x *ChangeGuestsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[20]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2551,6 +3165,193 @@ func (b0 ChangeGuestsResponse_builder) Build() *ChangeGuestsResponse {
 	return m0
 }
 
+type DeleteGuestsRequest struct {
+	state                protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Selection *GuestSelection        `protobuf:"bytes,1,opt,name=selection,proto3"`
+	xxx_hidden_DryRun    bool                   `protobuf:"varint,2,opt,name=dry_run,json=dryRun,proto3"`
+	xxx_hidden_AtMost    uint32                 `protobuf:"varint,3,opt,name=at_most,json=atMost,proto3"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
+}
+
+func (x *DeleteGuestsRequest) Reset() {
+	*x = DeleteGuestsRequest{}
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[26]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DeleteGuestsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DeleteGuestsRequest) ProtoMessage() {}
+
+func (x *DeleteGuestsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[26]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *DeleteGuestsRequest) GetSelection() *GuestSelection {
+	if x != nil {
+		return x.xxx_hidden_Selection
+	}
+	return nil
+}
+
+func (x *DeleteGuestsRequest) GetDryRun() bool {
+	if x != nil {
+		return x.xxx_hidden_DryRun
+	}
+	return false
+}
+
+func (x *DeleteGuestsRequest) GetAtMost() uint32 {
+	if x != nil {
+		return x.xxx_hidden_AtMost
+	}
+	return 0
+}
+
+func (x *DeleteGuestsRequest) SetSelection(v *GuestSelection) {
+	x.xxx_hidden_Selection = v
+}
+
+func (x *DeleteGuestsRequest) SetDryRun(v bool) {
+	x.xxx_hidden_DryRun = v
+}
+
+func (x *DeleteGuestsRequest) SetAtMost(v uint32) {
+	x.xxx_hidden_AtMost = v
+}
+
+func (x *DeleteGuestsRequest) HasSelection() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Selection != nil
+}
+
+func (x *DeleteGuestsRequest) ClearSelection() {
+	x.xxx_hidden_Selection = nil
+}
+
+type DeleteGuestsRequest_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The guests. The field is required, so that a mistake cannot select everyone.
+	Selection *GuestSelection
+	// Return the numbers, and change nothing.
+	DryRun bool
+	// If this is not 0, the call fails with `STALE` instead of deleting more guests. Set it to a dry run's `deleted`.
+	AtMost uint32
+}
+
+func (b0 DeleteGuestsRequest_builder) Build() *DeleteGuestsRequest {
+	m0 := &DeleteGuestsRequest{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Selection = b.Selection
+	x.xxx_hidden_DryRun = b.DryRun
+	x.xxx_hidden_AtMost = b.AtMost
+	return m0
+}
+
+type DeleteGuestsResponse struct {
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Deleted uint32                 `protobuf:"varint,1,opt,name=deleted,proto3"`
+	xxx_hidden_Mailed  uint32                 `protobuf:"varint,2,opt,name=mailed,proto3"`
+	xxx_hidden_Joined  uint32                 `protobuf:"varint,3,opt,name=joined,proto3"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *DeleteGuestsResponse) Reset() {
+	*x = DeleteGuestsResponse{}
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[27]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DeleteGuestsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DeleteGuestsResponse) ProtoMessage() {}
+
+func (x *DeleteGuestsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[27]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *DeleteGuestsResponse) GetDeleted() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Deleted
+	}
+	return 0
+}
+
+func (x *DeleteGuestsResponse) GetMailed() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Mailed
+	}
+	return 0
+}
+
+func (x *DeleteGuestsResponse) GetJoined() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Joined
+	}
+	return 0
+}
+
+func (x *DeleteGuestsResponse) SetDeleted(v uint32) {
+	x.xxx_hidden_Deleted = v
+}
+
+func (x *DeleteGuestsResponse) SetMailed(v uint32) {
+	x.xxx_hidden_Mailed = v
+}
+
+func (x *DeleteGuestsResponse) SetJoined(v uint32) {
+	x.xxx_hidden_Joined = v
+}
+
+type DeleteGuestsResponse_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The number of deleted guests.
+	Deleted uint32
+	// The number of deleted guests whose link was mailed.
+	Mailed uint32
+	// The number of selected guests who stay, because they have joined.
+	Joined uint32
+}
+
+func (b0 DeleteGuestsResponse_builder) Build() *DeleteGuestsResponse {
+	m0 := &DeleteGuestsResponse{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Deleted = b.Deleted
+	x.xxx_hidden_Mailed = b.Mailed
+	x.xxx_hidden_Joined = b.Joined
+	return m0
+}
+
 type PrintGuestsRequest struct {
 	state                protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Selection *GuestSelection        `protobuf:"bytes,1,opt,name=selection,proto3"`
@@ -2558,13 +3359,15 @@ type PrintGuestsRequest struct {
 	xxx_hidden_Paper     string                 `protobuf:"bytes,3,opt,name=paper,proto3"`
 	xxx_hidden_Language  string                 `protobuf:"bytes,4,opt,name=language,proto3"`
 	xxx_hidden_Sample    bool                   `protobuf:"varint,5,opt,name=sample,proto3"`
+	xxx_hidden_Everyone  bool                   `protobuf:"varint,6,opt,name=everyone,proto3"`
+	xxx_hidden_BySurname bool                   `protobuf:"varint,7,opt,name=by_surname,json=bySurname,proto3"`
 	unknownFields        protoimpl.UnknownFields
 	sizeCache            protoimpl.SizeCache
 }
 
 func (x *PrintGuestsRequest) Reset() {
 	*x = PrintGuestsRequest{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[21]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2576,7 +3379,7 @@ func (x *PrintGuestsRequest) String() string {
 func (*PrintGuestsRequest) ProtoMessage() {}
 
 func (x *PrintGuestsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[21]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2622,6 +3425,20 @@ func (x *PrintGuestsRequest) GetSample() bool {
 	return false
 }
 
+func (x *PrintGuestsRequest) GetEveryone() bool {
+	if x != nil {
+		return x.xxx_hidden_Everyone
+	}
+	return false
+}
+
+func (x *PrintGuestsRequest) GetBySurname() bool {
+	if x != nil {
+		return x.xxx_hidden_BySurname
+	}
+	return false
+}
+
 func (x *PrintGuestsRequest) SetSelection(v *GuestSelection) {
 	x.xxx_hidden_Selection = v
 }
@@ -2640,6 +3457,14 @@ func (x *PrintGuestsRequest) SetLanguage(v string) {
 
 func (x *PrintGuestsRequest) SetSample(v bool) {
 	x.xxx_hidden_Sample = v
+}
+
+func (x *PrintGuestsRequest) SetEveryone(v bool) {
+	x.xxx_hidden_Everyone = v
+}
+
+func (x *PrintGuestsRequest) SetBySurname(v bool) {
+	x.xxx_hidden_BySurname = v
 }
 
 func (x *PrintGuestsRequest) HasSelection() bool {
@@ -2667,6 +3492,10 @@ type PrintGuestsRequest_builder struct {
 	// Return only the summary and, for slips, badges and buttons, the image `sample.svg` of a fictitious guest. Nothing
 	// is stored.
 	Sample bool
+	// Also select the wearers who have no invitation, as in `ListGuestsRequest`. Only `PRINT_KIND_LIST` includes them.
+	Everyone bool
+	// Order the guests by surname, in the alphabet of `language`. By default they are ordered by the whole name.
+	BySurname bool
 }
 
 func (b0 PrintGuestsRequest_builder) Build() *PrintGuestsRequest {
@@ -2678,24 +3507,27 @@ func (b0 PrintGuestsRequest_builder) Build() *PrintGuestsRequest {
 	x.xxx_hidden_Paper = b.Paper
 	x.xxx_hidden_Language = b.Language
 	x.xxx_hidden_Sample = b.Sample
+	x.xxx_hidden_Everyone = b.Everyone
+	x.xxx_hidden_BySurname = b.BySurname
 	return m0
 }
 
 // PrintGuestsResponse is a summary in the first message, and a part of a file in each further message.
 type PrintGuestsResponse struct {
-	state              protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Printed uint32                 `protobuf:"varint,1,opt,name=printed,proto3"`
-	xxx_hidden_LeftOut uint32                 `protobuf:"varint,2,opt,name=left_out,json=leftOut,proto3"`
-	xxx_hidden_Notices *[]*Notice             `protobuf:"bytes,3,rep,name=notices,proto3"`
-	xxx_hidden_File    string                 `protobuf:"bytes,4,opt,name=file,proto3"`
-	xxx_hidden_Data    []byte                 `protobuf:"bytes,5,opt,name=data,proto3"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	state                protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Printed   uint32                 `protobuf:"varint,1,opt,name=printed,proto3"`
+	xxx_hidden_LeftOut   uint32                 `protobuf:"varint,2,opt,name=left_out,json=leftOut,proto3"`
+	xxx_hidden_Notices   *[]*Notice             `protobuf:"bytes,3,rep,name=notices,proto3"`
+	xxx_hidden_File      string                 `protobuf:"bytes,4,opt,name=file,proto3"`
+	xxx_hidden_Data      []byte                 `protobuf:"bytes,5,opt,name=data,proto3"`
+	xxx_hidden_Uninvited uint32                 `protobuf:"varint,6,opt,name=uninvited,proto3"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
 }
 
 func (x *PrintGuestsResponse) Reset() {
 	*x = PrintGuestsResponse{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[22]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2707,7 +3539,7 @@ func (x *PrintGuestsResponse) String() string {
 func (*PrintGuestsResponse) ProtoMessage() {}
 
 func (x *PrintGuestsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[22]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2755,6 +3587,13 @@ func (x *PrintGuestsResponse) GetData() []byte {
 	return nil
 }
 
+func (x *PrintGuestsResponse) GetUninvited() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Uninvited
+	}
+	return 0
+}
+
 func (x *PrintGuestsResponse) SetPrinted(v uint32) {
 	x.xxx_hidden_Printed = v
 }
@@ -2778,6 +3617,10 @@ func (x *PrintGuestsResponse) SetData(v []byte) {
 	x.xxx_hidden_Data = v
 }
 
+func (x *PrintGuestsResponse) SetUninvited(v uint32) {
+	x.xxx_hidden_Uninvited = v
+}
+
 type PrintGuestsResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -2791,6 +3634,8 @@ type PrintGuestsResponse_builder struct {
 	File string
 	// The next part of the file.
 	Data []byte
+	// How many of `left_out` have no invitation.
+	Uninvited uint32
 }
 
 func (b0 PrintGuestsResponse_builder) Build() *PrintGuestsResponse {
@@ -2802,6 +3647,7 @@ func (b0 PrintGuestsResponse_builder) Build() *PrintGuestsResponse {
 	x.xxx_hidden_Notices = &b.Notices
 	x.xxx_hidden_File = b.File
 	x.xxx_hidden_Data = b.Data
+	x.xxx_hidden_Uninvited = b.Uninvited
 	return m0
 }
 
@@ -2809,7 +3655,7 @@ var File_pinfold_gateway_v1_guest_proto protoreflect.FileDescriptor
 
 const file_pinfold_gateway_v1_guest_proto_rawDesc = "" +
 	"\n" +
-	"\x1epinfold/gateway/v1/guest.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a#pinfold/gateway/v1/invitation.proto\x1a\x1dpinfold/gateway/v1/list.proto\"\xa3\x03\n" +
+	"\x1epinfold/gateway/v1/guest.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a#pinfold/gateway/v1/invitation.proto\x1a\x1dpinfold/gateway/v1/list.proto\"\x9c\x04\n" +
 	"\x05Guest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x128\n" +
 	"\battendee\x18\x02 \x01(\v2\x1c.pinfold.gateway.v1.AttendeeR\battendee\x12\x14\n" +
@@ -2825,7 +3671,12 @@ const file_pinfold_gateway_v1_guest_proto_rawDesc = "" +
 	" \x01(\tR\vmailFailure\x12\x14\n" +
 	"\x05badge\x18\v \x01(\tR\x05badge\x12\x16\n" +
 	"\x06wearer\x18\f \x01(\tR\x06wearer\x12\x12\n" +
-	"\x04team\x18\r \x01(\tR\x04team\"\xd3\x01\n" +
+	"\x04team\x18\r \x01(\tR\x04team\x12\x1d\n" +
+	"\n" +
+	"handed_out\x18\x0e \x01(\bR\thandedOut\x127\n" +
+	"\x06origin\x18\x0f \x01(\x0e2\x1f.pinfold.gateway.v1.GuestOriginR\x06origin\x12\x1f\n" +
+	"\vpublic_name\x18\x10 \x01(\tR\n" +
+	"publicName\"\xd3\x01\n" +
 	"\x0eGuestSelection\x12\x10\n" +
 	"\x03ids\x18\x01 \x03(\tR\x03ids\x12\x12\n" +
 	"\x04list\x18\x02 \x01(\tR\x04list\x12\x14\n" +
@@ -2838,12 +3689,13 @@ const file_pinfold_gateway_v1_guest_proto_rawDesc = "" +
 	"\x05state\x18\x01 \x01(\x0e2\x1e.pinfold.gateway.v1.GuestStateR\x05state\x121\n" +
 	"\x04mail\x18\x02 \x01(\x0e2\x1d.pinfold.gateway.v1.MailStateR\x04mail\x12\x18\n" +
 	"\aproblem\x18\x03 \x01(\bR\aproblem\x12\x16\n" +
-	"\x06guests\x18\x04 \x01(\rR\x06guests\"\x91\x01\n" +
+	"\x06guests\x18\x04 \x01(\rR\x06guests\"\xad\x01\n" +
 	"\x11ListGuestsRequest\x12@\n" +
 	"\tselection\x18\x01 \x01(\v2\".pinfold.gateway.v1.GuestSelectionR\tselection\x12\x1b\n" +
 	"\tpage_size\x18\x02 \x01(\x05R\bpageSize\x12\x1d\n" +
 	"\n" +
-	"page_token\x18\x03 \x01(\tR\tpageToken\"\x85\x02\n" +
+	"page_token\x18\x03 \x01(\tR\tpageToken\x12\x1a\n" +
+	"\beveryone\x18\x04 \x01(\bR\beveryone\"\x85\x02\n" +
 	"\x12ListGuestsResponse\x121\n" +
 	"\x06guests\x18\x01 \x03(\v2\x19.pinfold.gateway.v1.GuestR\x06guests\x12&\n" +
 	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\x12\x14\n" +
@@ -2855,10 +3707,28 @@ const file_pinfold_gateway_v1_guest_proto_rawDesc = "" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
 	"\x06guests\x18\x02 \x01(\rR\x06guests\x129\n" +
 	"\achoices\x18\x03 \x01(\v2\x1f.pinfold.gateway.v1.ListChoicesR\achoices\"\x17\n" +
-	"\x15ListGuestListsRequest\"k\n" +
+	"\x15ListGuestListsRequest\"\xb2\x01\n" +
 	"\x16ListGuestListsResponse\x123\n" +
 	"\x05lists\x18\x01 \x03(\v2\x1d.pinfold.gateway.v1.GuestListR\x05lists\x12\x1c\n" +
-	"\timporting\x18\x02 \x01(\bR\timporting\",\n" +
+	"\timporting\x18\x02 \x01(\bR\timporting\x12E\n" +
+	"\rlatest_import\x18\x03 \x01(\v2 .pinfold.gateway.v1.LatestImportR\flatestImport\"\x80\x01\n" +
+	"\fLatestImport\x12\x1d\n" +
+	"\n" +
+	"started_ms\x18\x01 \x01(\x03R\tstartedMs\x12\x12\n" +
+	"\x04list\x18\x02 \x01(\tR\x04list\x12\x18\n" +
+	"\aundoing\x18\x03 \x01(\bR\aundoing\x12#\n" +
+	"\rpartly_undone\x18\x04 \x01(\bR\fpartlyUndone\"K\n" +
+	"\x11UndoImportRequest\x12\x1d\n" +
+	"\n" +
+	"started_ms\x18\x01 \x01(\x03R\tstartedMs\x12\x17\n" +
+	"\adry_run\x18\x02 \x01(\bR\x06dryRun\"\xab\x01\n" +
+	"\x12UndoImportResponse\x12\x18\n" +
+	"\adeleted\x18\x01 \x01(\rR\adeleted\x12\x16\n" +
+	"\x06mailed\x18\x02 \x01(\rR\x06mailed\x12\x1a\n" +
+	"\brestored\x18\x03 \x01(\rR\brestored\x12\x1b\n" +
+	"\tnew_links\x18\x04 \x01(\rR\bnewLinks\x12\x16\n" +
+	"\x06joined\x18\x05 \x01(\rR\x06joined\x12\x12\n" +
+	"\x04kept\x18\x06 \x01(\rR\x04kept\",\n" +
 	"\x16DeleteGuestListRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\"\x19\n" +
 	"\x17DeleteGuestListResponse\"\xaf\x01\n" +
@@ -2871,7 +3741,7 @@ const file_pinfold_gateway_v1_guest_proto_rawDesc = "" +
 	"\x13ImportGuestsRequest\x12;\n" +
 	"\aoptions\x18\x01 \x01(\v2!.pinfold.gateway.v1.ImportOptionsR\aoptions\x12\x14\n" +
 	"\x05apply\x18\x02 \x01(\tR\x05apply\x12\x12\n" +
-	"\x04data\x18\x03 \x01(\fR\x04data\"\xd2\x04\n" +
+	"\x04data\x18\x03 \x01(\fR\x04data\"\x8a\x05\n" +
 	"\x14ImportGuestsResponse\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\tR\x05token\x124\n" +
 	"\aproblem\x18\x02 \x01(\v2\x1a.pinfold.gateway.v1.NoticeR\aproblem\x12\x16\n" +
@@ -2886,7 +3756,8 @@ const file_pinfold_gateway_v1_guest_proto_rawDesc = "" +
 	" \x03(\v2\x1e.pinfold.gateway.v1.SkippedRowR\vskippedRows\x124\n" +
 	"\anotices\x18\v \x03(\v2\x1a.pinfold.gateway.v1.NoticeR\anotices\x12\x18\n" +
 	"\acreated\x18\f \x01(\rR\acreated\x127\n" +
-	"\x06groups\x18\r \x03(\v2\x1f.pinfold.gateway.v1.ImportGroupR\x06groups\"w\n" +
+	"\x06groups\x18\r \x03(\v2\x1f.pinfold.gateway.v1.ImportGroupR\x06groups\x126\n" +
+	"\x06sample\x18\x0e \x01(\v2\x1e.pinfold.gateway.v1.FileSampleR\x06sample\"w\n" +
 	"\vImportGroup\x12\x16\n" +
 	"\x06result\x18\x01 \x01(\tR\x06result\x12\x14\n" +
 	"\x05total\x18\x02 \x01(\rR\x05total\x12:\n" +
@@ -2909,24 +3780,41 @@ const file_pinfold_gateway_v1_guest_proto_rawDesc = "" +
 	"\x03was\x18\x03 \x01(\v2\x1c.pinfold.gateway.v1.AttendeeR\x03was\x12\x1b\n" +
 	"\tkeep_link\x18\x04 \x01(\bR\bkeepLink\"D\n" +
 	"\x11EditGuestResponse\x12/\n" +
-	"\x05guest\x18\x01 \x01(\v2\x19.pinfold.gateway.v1.GuestR\x05guest\"\x90\x01\n" +
+	"\x05guest\x18\x01 \x01(\v2\x19.pinfold.gateway.v1.GuestR\x05guest\"J\n" +
+	"\x12CorrectNameRequest\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\x12\x10\n" +
+	"\x03was\x18\x03 \x01(\tR\x03was\"\x15\n" +
+	"\x13CorrectNameResponse\"\x90\x01\n" +
 	"\x13ChangeGuestsRequest\x12@\n" +
 	"\tselection\x18\x01 \x01(\v2\".pinfold.gateway.v1.GuestSelectionR\tselection\x127\n" +
 	"\x06action\x18\x02 \x01(\x0e2\x1f.pinfold.gateway.v1.GuestActionR\x06action\"0\n" +
 	"\x14ChangeGuestsResponse\x12\x18\n" +
-	"\achanged\x18\x01 \x01(\rR\achanged\"\xd3\x01\n" +
+	"\achanged\x18\x01 \x01(\rR\achanged\"\x89\x01\n" +
+	"\x13DeleteGuestsRequest\x12@\n" +
+	"\tselection\x18\x01 \x01(\v2\".pinfold.gateway.v1.GuestSelectionR\tselection\x12\x17\n" +
+	"\adry_run\x18\x02 \x01(\bR\x06dryRun\x12\x17\n" +
+	"\aat_most\x18\x03 \x01(\rR\x06atMost\"`\n" +
+	"\x14DeleteGuestsResponse\x12\x18\n" +
+	"\adeleted\x18\x01 \x01(\rR\adeleted\x12\x16\n" +
+	"\x06mailed\x18\x02 \x01(\rR\x06mailed\x12\x16\n" +
+	"\x06joined\x18\x03 \x01(\rR\x06joined\"\x8e\x02\n" +
 	"\x12PrintGuestsRequest\x12@\n" +
 	"\tselection\x18\x01 \x01(\v2\".pinfold.gateway.v1.GuestSelectionR\tselection\x121\n" +
 	"\x04kind\x18\x02 \x01(\x0e2\x1d.pinfold.gateway.v1.PrintKindR\x04kind\x12\x14\n" +
 	"\x05paper\x18\x03 \x01(\tR\x05paper\x12\x1a\n" +
 	"\blanguage\x18\x04 \x01(\tR\blanguage\x12\x16\n" +
-	"\x06sample\x18\x05 \x01(\bR\x06sample\"\xa8\x01\n" +
+	"\x06sample\x18\x05 \x01(\bR\x06sample\x12\x1a\n" +
+	"\beveryone\x18\x06 \x01(\bR\beveryone\x12\x1d\n" +
+	"\n" +
+	"by_surname\x18\a \x01(\bR\tbySurname\"\xc6\x01\n" +
 	"\x13PrintGuestsResponse\x12\x18\n" +
 	"\aprinted\x18\x01 \x01(\rR\aprinted\x12\x19\n" +
 	"\bleft_out\x18\x02 \x01(\rR\aleftOut\x124\n" +
 	"\anotices\x18\x03 \x03(\v2\x1a.pinfold.gateway.v1.NoticeR\anotices\x12\x12\n" +
 	"\x04file\x18\x04 \x01(\tR\x04file\x12\x12\n" +
-	"\x04data\x18\x05 \x01(\fR\x04data*\xdd\x01\n" +
+	"\x04data\x18\x05 \x01(\fR\x04data\x12\x1c\n" +
+	"\tuninvited\x18\x06 \x01(\rR\tuninvited*\xdd\x01\n" +
 	"\n" +
 	"GuestState\x12\x1b\n" +
 	"\x17GUEST_STATE_UNSPECIFIED\x10\x00\x12\x15\n" +
@@ -2943,7 +3831,13 @@ const file_pinfold_gateway_v1_guest_proto_rawDesc = "" +
 	"\x13MAIL_STATE_NOT_SENT\x10\x02\x12\x13\n" +
 	"\x0fMAIL_STATE_SENT\x10\x03\x12\x15\n" +
 	"\x11MAIL_STATE_FAILED\x10\x04\x12\x17\n" +
-	"\x13MAIL_STATE_REJECTED\x10\x05*\x95\x01\n" +
+	"\x13MAIL_STATE_REJECTED\x10\x05*\x93\x01\n" +
+	"\vGuestOrigin\x12\x1c\n" +
+	"\x18GUEST_ORIGIN_UNSPECIFIED\x10\x00\x12\x17\n" +
+	"\x13GUEST_ORIGIN_POSTER\x10\x01\x12\x15\n" +
+	"\x11GUEST_ORIGIN_CODE\x10\x02\x12\x1d\n" +
+	"\x19GUEST_ORIGIN_HARDWARE_PIN\x10\x03\x12\x17\n" +
+	"\x13GUEST_ORIGIN_ERASED\x10\x04*\x95\x01\n" +
 	"\vGuestAction\x12\x1c\n" +
 	"\x18GUEST_ACTION_UNSPECIFIED\x10\x00\x12\x17\n" +
 	"\x13GUEST_ACTION_CANCEL\x10\x01\x12\x1a\n" +
@@ -2956,7 +3850,7 @@ const file_pinfold_gateway_v1_guest_proto_rawDesc = "" +
 	"\x11PRINT_KIND_BADGES\x10\x02\x12\x16\n" +
 	"\x12PRINT_KIND_BUTTONS\x10\x03\x12\x14\n" +
 	"\x10PRINT_KIND_TABLE\x10\x04\x12\x13\n" +
-	"\x0fPRINT_KIND_LIST\x10\x052\xd3\x06\n" +
+	"\x0fPRINT_KIND_LIST\x10\x052\x88\t\n" +
 	"\fGuestService\x12b\n" +
 	"\n" +
 	"ListGuests\x12%.pinfold.gateway.v1.ListGuestsRequest\x1a&.pinfold.gateway.v1.ListGuestsResponse\"\x05\xa2\x94%\x01\n" +
@@ -2966,110 +3860,135 @@ const file_pinfold_gateway_v1_guest_proto_rawDesc = "" +
 	"\x0fDeleteGuestList\x12*.pinfold.gateway.v1.DeleteGuestListRequest\x1a+.pinfold.gateway.v1.DeleteGuestListResponse\"\x05\xa2\x94%\x01\n" +
 	"\x12j\n" +
 	"\fImportGuests\x12'.pinfold.gateway.v1.ImportGuestsRequest\x1a(.pinfold.gateway.v1.ImportGuestsResponse\"\x05\xa2\x94%\x01\n" +
-	"(\x01\x12\\\n" +
+	"(\x01\x12b\n" +
+	"\n" +
+	"UndoImport\x12%.pinfold.gateway.v1.UndoImportRequest\x1a&.pinfold.gateway.v1.UndoImportResponse\"\x05\xa2\x94%\x01\n" +
+	"\x12\\\n" +
 	"\bAddGuest\x12#.pinfold.gateway.v1.AddGuestRequest\x1a$.pinfold.gateway.v1.AddGuestResponse\"\x05\xa2\x94%\x01\n" +
 	"\x12_\n" +
 	"\tEditGuest\x12$.pinfold.gateway.v1.EditGuestRequest\x1a%.pinfold.gateway.v1.EditGuestResponse\"\x05\xa2\x94%\x01\n" +
-	"\x12h\n" +
+	"\x12e\n" +
+	"\vCorrectName\x12&.pinfold.gateway.v1.CorrectNameRequest\x1a'.pinfold.gateway.v1.CorrectNameResponse\"\x05\xa2\x94%\x01\x06\x12h\n" +
 	"\fChangeGuests\x12'.pinfold.gateway.v1.ChangeGuestsRequest\x1a(.pinfold.gateway.v1.ChangeGuestsResponse\"\x05\xa2\x94%\x01\n" +
+	"\x12h\n" +
+	"\fDeleteGuests\x12'.pinfold.gateway.v1.DeleteGuestsRequest\x1a(.pinfold.gateway.v1.DeleteGuestsResponse\"\x05\xa2\x94%\x01\n" +
 	"\x12g\n" +
 	"\vPrintGuests\x12&.pinfold.gateway.v1.PrintGuestsRequest\x1a'.pinfold.gateway.v1.PrintGuestsResponse\"\x05\xa2\x94%\x01\n" +
 	"0\x01B,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
 
-var file_pinfold_gateway_v1_guest_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_pinfold_gateway_v1_guest_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
+var file_pinfold_gateway_v1_guest_proto_enumTypes = make([]protoimpl.EnumInfo, 5)
+var file_pinfold_gateway_v1_guest_proto_msgTypes = make([]protoimpl.MessageInfo, 30)
 var file_pinfold_gateway_v1_guest_proto_goTypes = []any{
 	(GuestState)(0),                 // 0: pinfold.gateway.v1.GuestState
 	(MailState)(0),                  // 1: pinfold.gateway.v1.MailState
-	(GuestAction)(0),                // 2: pinfold.gateway.v1.GuestAction
-	(PrintKind)(0),                  // 3: pinfold.gateway.v1.PrintKind
-	(*Guest)(nil),                   // 4: pinfold.gateway.v1.Guest
-	(*GuestSelection)(nil),          // 5: pinfold.gateway.v1.GuestSelection
-	(*GuestCount)(nil),              // 6: pinfold.gateway.v1.GuestCount
-	(*ListGuestsRequest)(nil),       // 7: pinfold.gateway.v1.ListGuestsRequest
-	(*ListGuestsResponse)(nil),      // 8: pinfold.gateway.v1.ListGuestsResponse
-	(*GuestList)(nil),               // 9: pinfold.gateway.v1.GuestList
-	(*ListGuestListsRequest)(nil),   // 10: pinfold.gateway.v1.ListGuestListsRequest
-	(*ListGuestListsResponse)(nil),  // 11: pinfold.gateway.v1.ListGuestListsResponse
-	(*DeleteGuestListRequest)(nil),  // 12: pinfold.gateway.v1.DeleteGuestListRequest
-	(*DeleteGuestListResponse)(nil), // 13: pinfold.gateway.v1.DeleteGuestListResponse
-	(*ImportOptions)(nil),           // 14: pinfold.gateway.v1.ImportOptions
-	(*ImportGuestsRequest)(nil),     // 15: pinfold.gateway.v1.ImportGuestsRequest
-	(*ImportGuestsResponse)(nil),    // 16: pinfold.gateway.v1.ImportGuestsResponse
-	(*ImportGroup)(nil),             // 17: pinfold.gateway.v1.ImportGroup
-	(*ImportedPerson)(nil),          // 18: pinfold.gateway.v1.ImportedPerson
-	(*AddGuestRequest)(nil),         // 19: pinfold.gateway.v1.AddGuestRequest
-	(*AddGuestResponse)(nil),        // 20: pinfold.gateway.v1.AddGuestResponse
-	(*EditGuestRequest)(nil),        // 21: pinfold.gateway.v1.EditGuestRequest
-	(*EditGuestResponse)(nil),       // 22: pinfold.gateway.v1.EditGuestResponse
-	(*ChangeGuestsRequest)(nil),     // 23: pinfold.gateway.v1.ChangeGuestsRequest
-	(*ChangeGuestsResponse)(nil),    // 24: pinfold.gateway.v1.ChangeGuestsResponse
-	(*PrintGuestsRequest)(nil),      // 25: pinfold.gateway.v1.PrintGuestsRequest
-	(*PrintGuestsResponse)(nil),     // 26: pinfold.gateway.v1.PrintGuestsResponse
-	(*Attendee)(nil),                // 27: pinfold.gateway.v1.Attendee
-	(*ListChoices)(nil),             // 28: pinfold.gateway.v1.ListChoices
-	(*Notice)(nil),                  // 29: pinfold.gateway.v1.Notice
-	(*UsedColumn)(nil),              // 30: pinfold.gateway.v1.UsedColumn
-	(*UnusedColumn)(nil),            // 31: pinfold.gateway.v1.UnusedColumn
-	(*SkippedRow)(nil),              // 32: pinfold.gateway.v1.SkippedRow
+	(GuestOrigin)(0),                // 2: pinfold.gateway.v1.GuestOrigin
+	(GuestAction)(0),                // 3: pinfold.gateway.v1.GuestAction
+	(PrintKind)(0),                  // 4: pinfold.gateway.v1.PrintKind
+	(*Guest)(nil),                   // 5: pinfold.gateway.v1.Guest
+	(*GuestSelection)(nil),          // 6: pinfold.gateway.v1.GuestSelection
+	(*GuestCount)(nil),              // 7: pinfold.gateway.v1.GuestCount
+	(*ListGuestsRequest)(nil),       // 8: pinfold.gateway.v1.ListGuestsRequest
+	(*ListGuestsResponse)(nil),      // 9: pinfold.gateway.v1.ListGuestsResponse
+	(*GuestList)(nil),               // 10: pinfold.gateway.v1.GuestList
+	(*ListGuestListsRequest)(nil),   // 11: pinfold.gateway.v1.ListGuestListsRequest
+	(*ListGuestListsResponse)(nil),  // 12: pinfold.gateway.v1.ListGuestListsResponse
+	(*LatestImport)(nil),            // 13: pinfold.gateway.v1.LatestImport
+	(*UndoImportRequest)(nil),       // 14: pinfold.gateway.v1.UndoImportRequest
+	(*UndoImportResponse)(nil),      // 15: pinfold.gateway.v1.UndoImportResponse
+	(*DeleteGuestListRequest)(nil),  // 16: pinfold.gateway.v1.DeleteGuestListRequest
+	(*DeleteGuestListResponse)(nil), // 17: pinfold.gateway.v1.DeleteGuestListResponse
+	(*ImportOptions)(nil),           // 18: pinfold.gateway.v1.ImportOptions
+	(*ImportGuestsRequest)(nil),     // 19: pinfold.gateway.v1.ImportGuestsRequest
+	(*ImportGuestsResponse)(nil),    // 20: pinfold.gateway.v1.ImportGuestsResponse
+	(*ImportGroup)(nil),             // 21: pinfold.gateway.v1.ImportGroup
+	(*ImportedPerson)(nil),          // 22: pinfold.gateway.v1.ImportedPerson
+	(*AddGuestRequest)(nil),         // 23: pinfold.gateway.v1.AddGuestRequest
+	(*AddGuestResponse)(nil),        // 24: pinfold.gateway.v1.AddGuestResponse
+	(*EditGuestRequest)(nil),        // 25: pinfold.gateway.v1.EditGuestRequest
+	(*EditGuestResponse)(nil),       // 26: pinfold.gateway.v1.EditGuestResponse
+	(*CorrectNameRequest)(nil),      // 27: pinfold.gateway.v1.CorrectNameRequest
+	(*CorrectNameResponse)(nil),     // 28: pinfold.gateway.v1.CorrectNameResponse
+	(*ChangeGuestsRequest)(nil),     // 29: pinfold.gateway.v1.ChangeGuestsRequest
+	(*ChangeGuestsResponse)(nil),    // 30: pinfold.gateway.v1.ChangeGuestsResponse
+	(*DeleteGuestsRequest)(nil),     // 31: pinfold.gateway.v1.DeleteGuestsRequest
+	(*DeleteGuestsResponse)(nil),    // 32: pinfold.gateway.v1.DeleteGuestsResponse
+	(*PrintGuestsRequest)(nil),      // 33: pinfold.gateway.v1.PrintGuestsRequest
+	(*PrintGuestsResponse)(nil),     // 34: pinfold.gateway.v1.PrintGuestsResponse
+	(*Attendee)(nil),                // 35: pinfold.gateway.v1.Attendee
+	(*ListChoices)(nil),             // 36: pinfold.gateway.v1.ListChoices
+	(*Notice)(nil),                  // 37: pinfold.gateway.v1.Notice
+	(*UsedColumn)(nil),              // 38: pinfold.gateway.v1.UsedColumn
+	(*UnusedColumn)(nil),            // 39: pinfold.gateway.v1.UnusedColumn
+	(*SkippedRow)(nil),              // 40: pinfold.gateway.v1.SkippedRow
+	(*FileSample)(nil),              // 41: pinfold.gateway.v1.FileSample
 }
 var file_pinfold_gateway_v1_guest_proto_depIdxs = []int32{
-	27, // 0: pinfold.gateway.v1.Guest.attendee:type_name -> pinfold.gateway.v1.Attendee
+	35, // 0: pinfold.gateway.v1.Guest.attendee:type_name -> pinfold.gateway.v1.Attendee
 	0,  // 1: pinfold.gateway.v1.Guest.state:type_name -> pinfold.gateway.v1.GuestState
 	1,  // 2: pinfold.gateway.v1.Guest.mail:type_name -> pinfold.gateway.v1.MailState
-	0,  // 3: pinfold.gateway.v1.GuestSelection.states:type_name -> pinfold.gateway.v1.GuestState
-	1,  // 4: pinfold.gateway.v1.GuestSelection.mail:type_name -> pinfold.gateway.v1.MailState
-	0,  // 5: pinfold.gateway.v1.GuestCount.state:type_name -> pinfold.gateway.v1.GuestState
-	1,  // 6: pinfold.gateway.v1.GuestCount.mail:type_name -> pinfold.gateway.v1.MailState
-	5,  // 7: pinfold.gateway.v1.ListGuestsRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
-	4,  // 8: pinfold.gateway.v1.ListGuestsResponse.guests:type_name -> pinfold.gateway.v1.Guest
-	6,  // 9: pinfold.gateway.v1.ListGuestsResponse.counts:type_name -> pinfold.gateway.v1.GuestCount
-	28, // 10: pinfold.gateway.v1.GuestList.choices:type_name -> pinfold.gateway.v1.ListChoices
-	9,  // 11: pinfold.gateway.v1.ListGuestListsResponse.lists:type_name -> pinfold.gateway.v1.GuestList
-	28, // 12: pinfold.gateway.v1.ImportOptions.choices:type_name -> pinfold.gateway.v1.ListChoices
-	14, // 13: pinfold.gateway.v1.ImportGuestsRequest.options:type_name -> pinfold.gateway.v1.ImportOptions
-	29, // 14: pinfold.gateway.v1.ImportGuestsResponse.problem:type_name -> pinfold.gateway.v1.Notice
-	30, // 15: pinfold.gateway.v1.ImportGuestsResponse.columns:type_name -> pinfold.gateway.v1.UsedColumn
-	31, // 16: pinfold.gateway.v1.ImportGuestsResponse.unused_columns:type_name -> pinfold.gateway.v1.UnusedColumn
-	28, // 17: pinfold.gateway.v1.ImportGuestsResponse.choices:type_name -> pinfold.gateway.v1.ListChoices
-	32, // 18: pinfold.gateway.v1.ImportGuestsResponse.skipped_rows:type_name -> pinfold.gateway.v1.SkippedRow
-	29, // 19: pinfold.gateway.v1.ImportGuestsResponse.notices:type_name -> pinfold.gateway.v1.Notice
-	17, // 20: pinfold.gateway.v1.ImportGuestsResponse.groups:type_name -> pinfold.gateway.v1.ImportGroup
-	18, // 21: pinfold.gateway.v1.ImportGroup.people:type_name -> pinfold.gateway.v1.ImportedPerson
-	27, // 22: pinfold.gateway.v1.ImportedPerson.attendee:type_name -> pinfold.gateway.v1.Attendee
-	27, // 23: pinfold.gateway.v1.ImportedPerson.was:type_name -> pinfold.gateway.v1.Attendee
-	18, // 24: pinfold.gateway.v1.ImportedPerson.others:type_name -> pinfold.gateway.v1.ImportedPerson
-	27, // 25: pinfold.gateway.v1.AddGuestRequest.attendee:type_name -> pinfold.gateway.v1.Attendee
-	4,  // 26: pinfold.gateway.v1.AddGuestResponse.guest:type_name -> pinfold.gateway.v1.Guest
-	27, // 27: pinfold.gateway.v1.EditGuestRequest.attendee:type_name -> pinfold.gateway.v1.Attendee
-	27, // 28: pinfold.gateway.v1.EditGuestRequest.was:type_name -> pinfold.gateway.v1.Attendee
-	4,  // 29: pinfold.gateway.v1.EditGuestResponse.guest:type_name -> pinfold.gateway.v1.Guest
-	5,  // 30: pinfold.gateway.v1.ChangeGuestsRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
-	2,  // 31: pinfold.gateway.v1.ChangeGuestsRequest.action:type_name -> pinfold.gateway.v1.GuestAction
-	5,  // 32: pinfold.gateway.v1.PrintGuestsRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
-	3,  // 33: pinfold.gateway.v1.PrintGuestsRequest.kind:type_name -> pinfold.gateway.v1.PrintKind
-	29, // 34: pinfold.gateway.v1.PrintGuestsResponse.notices:type_name -> pinfold.gateway.v1.Notice
-	7,  // 35: pinfold.gateway.v1.GuestService.ListGuests:input_type -> pinfold.gateway.v1.ListGuestsRequest
-	10, // 36: pinfold.gateway.v1.GuestService.ListGuestLists:input_type -> pinfold.gateway.v1.ListGuestListsRequest
-	12, // 37: pinfold.gateway.v1.GuestService.DeleteGuestList:input_type -> pinfold.gateway.v1.DeleteGuestListRequest
-	15, // 38: pinfold.gateway.v1.GuestService.ImportGuests:input_type -> pinfold.gateway.v1.ImportGuestsRequest
-	19, // 39: pinfold.gateway.v1.GuestService.AddGuest:input_type -> pinfold.gateway.v1.AddGuestRequest
-	21, // 40: pinfold.gateway.v1.GuestService.EditGuest:input_type -> pinfold.gateway.v1.EditGuestRequest
-	23, // 41: pinfold.gateway.v1.GuestService.ChangeGuests:input_type -> pinfold.gateway.v1.ChangeGuestsRequest
-	25, // 42: pinfold.gateway.v1.GuestService.PrintGuests:input_type -> pinfold.gateway.v1.PrintGuestsRequest
-	8,  // 43: pinfold.gateway.v1.GuestService.ListGuests:output_type -> pinfold.gateway.v1.ListGuestsResponse
-	11, // 44: pinfold.gateway.v1.GuestService.ListGuestLists:output_type -> pinfold.gateway.v1.ListGuestListsResponse
-	13, // 45: pinfold.gateway.v1.GuestService.DeleteGuestList:output_type -> pinfold.gateway.v1.DeleteGuestListResponse
-	16, // 46: pinfold.gateway.v1.GuestService.ImportGuests:output_type -> pinfold.gateway.v1.ImportGuestsResponse
-	20, // 47: pinfold.gateway.v1.GuestService.AddGuest:output_type -> pinfold.gateway.v1.AddGuestResponse
-	22, // 48: pinfold.gateway.v1.GuestService.EditGuest:output_type -> pinfold.gateway.v1.EditGuestResponse
-	24, // 49: pinfold.gateway.v1.GuestService.ChangeGuests:output_type -> pinfold.gateway.v1.ChangeGuestsResponse
-	26, // 50: pinfold.gateway.v1.GuestService.PrintGuests:output_type -> pinfold.gateway.v1.PrintGuestsResponse
-	43, // [43:51] is the sub-list for method output_type
-	35, // [35:43] is the sub-list for method input_type
-	35, // [35:35] is the sub-list for extension type_name
-	35, // [35:35] is the sub-list for extension extendee
-	0,  // [0:35] is the sub-list for field type_name
+	2,  // 3: pinfold.gateway.v1.Guest.origin:type_name -> pinfold.gateway.v1.GuestOrigin
+	0,  // 4: pinfold.gateway.v1.GuestSelection.states:type_name -> pinfold.gateway.v1.GuestState
+	1,  // 5: pinfold.gateway.v1.GuestSelection.mail:type_name -> pinfold.gateway.v1.MailState
+	0,  // 6: pinfold.gateway.v1.GuestCount.state:type_name -> pinfold.gateway.v1.GuestState
+	1,  // 7: pinfold.gateway.v1.GuestCount.mail:type_name -> pinfold.gateway.v1.MailState
+	6,  // 8: pinfold.gateway.v1.ListGuestsRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
+	5,  // 9: pinfold.gateway.v1.ListGuestsResponse.guests:type_name -> pinfold.gateway.v1.Guest
+	7,  // 10: pinfold.gateway.v1.ListGuestsResponse.counts:type_name -> pinfold.gateway.v1.GuestCount
+	36, // 11: pinfold.gateway.v1.GuestList.choices:type_name -> pinfold.gateway.v1.ListChoices
+	10, // 12: pinfold.gateway.v1.ListGuestListsResponse.lists:type_name -> pinfold.gateway.v1.GuestList
+	13, // 13: pinfold.gateway.v1.ListGuestListsResponse.latest_import:type_name -> pinfold.gateway.v1.LatestImport
+	36, // 14: pinfold.gateway.v1.ImportOptions.choices:type_name -> pinfold.gateway.v1.ListChoices
+	18, // 15: pinfold.gateway.v1.ImportGuestsRequest.options:type_name -> pinfold.gateway.v1.ImportOptions
+	37, // 16: pinfold.gateway.v1.ImportGuestsResponse.problem:type_name -> pinfold.gateway.v1.Notice
+	38, // 17: pinfold.gateway.v1.ImportGuestsResponse.columns:type_name -> pinfold.gateway.v1.UsedColumn
+	39, // 18: pinfold.gateway.v1.ImportGuestsResponse.unused_columns:type_name -> pinfold.gateway.v1.UnusedColumn
+	36, // 19: pinfold.gateway.v1.ImportGuestsResponse.choices:type_name -> pinfold.gateway.v1.ListChoices
+	40, // 20: pinfold.gateway.v1.ImportGuestsResponse.skipped_rows:type_name -> pinfold.gateway.v1.SkippedRow
+	37, // 21: pinfold.gateway.v1.ImportGuestsResponse.notices:type_name -> pinfold.gateway.v1.Notice
+	21, // 22: pinfold.gateway.v1.ImportGuestsResponse.groups:type_name -> pinfold.gateway.v1.ImportGroup
+	41, // 23: pinfold.gateway.v1.ImportGuestsResponse.sample:type_name -> pinfold.gateway.v1.FileSample
+	22, // 24: pinfold.gateway.v1.ImportGroup.people:type_name -> pinfold.gateway.v1.ImportedPerson
+	35, // 25: pinfold.gateway.v1.ImportedPerson.attendee:type_name -> pinfold.gateway.v1.Attendee
+	35, // 26: pinfold.gateway.v1.ImportedPerson.was:type_name -> pinfold.gateway.v1.Attendee
+	22, // 27: pinfold.gateway.v1.ImportedPerson.others:type_name -> pinfold.gateway.v1.ImportedPerson
+	35, // 28: pinfold.gateway.v1.AddGuestRequest.attendee:type_name -> pinfold.gateway.v1.Attendee
+	5,  // 29: pinfold.gateway.v1.AddGuestResponse.guest:type_name -> pinfold.gateway.v1.Guest
+	35, // 30: pinfold.gateway.v1.EditGuestRequest.attendee:type_name -> pinfold.gateway.v1.Attendee
+	35, // 31: pinfold.gateway.v1.EditGuestRequest.was:type_name -> pinfold.gateway.v1.Attendee
+	5,  // 32: pinfold.gateway.v1.EditGuestResponse.guest:type_name -> pinfold.gateway.v1.Guest
+	6,  // 33: pinfold.gateway.v1.ChangeGuestsRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
+	3,  // 34: pinfold.gateway.v1.ChangeGuestsRequest.action:type_name -> pinfold.gateway.v1.GuestAction
+	6,  // 35: pinfold.gateway.v1.DeleteGuestsRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
+	6,  // 36: pinfold.gateway.v1.PrintGuestsRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
+	4,  // 37: pinfold.gateway.v1.PrintGuestsRequest.kind:type_name -> pinfold.gateway.v1.PrintKind
+	37, // 38: pinfold.gateway.v1.PrintGuestsResponse.notices:type_name -> pinfold.gateway.v1.Notice
+	8,  // 39: pinfold.gateway.v1.GuestService.ListGuests:input_type -> pinfold.gateway.v1.ListGuestsRequest
+	11, // 40: pinfold.gateway.v1.GuestService.ListGuestLists:input_type -> pinfold.gateway.v1.ListGuestListsRequest
+	16, // 41: pinfold.gateway.v1.GuestService.DeleteGuestList:input_type -> pinfold.gateway.v1.DeleteGuestListRequest
+	19, // 42: pinfold.gateway.v1.GuestService.ImportGuests:input_type -> pinfold.gateway.v1.ImportGuestsRequest
+	14, // 43: pinfold.gateway.v1.GuestService.UndoImport:input_type -> pinfold.gateway.v1.UndoImportRequest
+	23, // 44: pinfold.gateway.v1.GuestService.AddGuest:input_type -> pinfold.gateway.v1.AddGuestRequest
+	25, // 45: pinfold.gateway.v1.GuestService.EditGuest:input_type -> pinfold.gateway.v1.EditGuestRequest
+	27, // 46: pinfold.gateway.v1.GuestService.CorrectName:input_type -> pinfold.gateway.v1.CorrectNameRequest
+	29, // 47: pinfold.gateway.v1.GuestService.ChangeGuests:input_type -> pinfold.gateway.v1.ChangeGuestsRequest
+	31, // 48: pinfold.gateway.v1.GuestService.DeleteGuests:input_type -> pinfold.gateway.v1.DeleteGuestsRequest
+	33, // 49: pinfold.gateway.v1.GuestService.PrintGuests:input_type -> pinfold.gateway.v1.PrintGuestsRequest
+	9,  // 50: pinfold.gateway.v1.GuestService.ListGuests:output_type -> pinfold.gateway.v1.ListGuestsResponse
+	12, // 51: pinfold.gateway.v1.GuestService.ListGuestLists:output_type -> pinfold.gateway.v1.ListGuestListsResponse
+	17, // 52: pinfold.gateway.v1.GuestService.DeleteGuestList:output_type -> pinfold.gateway.v1.DeleteGuestListResponse
+	20, // 53: pinfold.gateway.v1.GuestService.ImportGuests:output_type -> pinfold.gateway.v1.ImportGuestsResponse
+	15, // 54: pinfold.gateway.v1.GuestService.UndoImport:output_type -> pinfold.gateway.v1.UndoImportResponse
+	24, // 55: pinfold.gateway.v1.GuestService.AddGuest:output_type -> pinfold.gateway.v1.AddGuestResponse
+	26, // 56: pinfold.gateway.v1.GuestService.EditGuest:output_type -> pinfold.gateway.v1.EditGuestResponse
+	28, // 57: pinfold.gateway.v1.GuestService.CorrectName:output_type -> pinfold.gateway.v1.CorrectNameResponse
+	30, // 58: pinfold.gateway.v1.GuestService.ChangeGuests:output_type -> pinfold.gateway.v1.ChangeGuestsResponse
+	32, // 59: pinfold.gateway.v1.GuestService.DeleteGuests:output_type -> pinfold.gateway.v1.DeleteGuestsResponse
+	34, // 60: pinfold.gateway.v1.GuestService.PrintGuests:output_type -> pinfold.gateway.v1.PrintGuestsResponse
+	50, // [50:61] is the sub-list for method output_type
+	39, // [39:50] is the sub-list for method input_type
+	39, // [39:39] is the sub-list for extension type_name
+	39, // [39:39] is the sub-list for extension extendee
+	0,  // [0:39] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_guest_proto_init() }
@@ -3084,8 +4003,8 @@ func file_pinfold_gateway_v1_guest_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_gateway_v1_guest_proto_rawDesc), len(file_pinfold_gateway_v1_guest_proto_rawDesc)),
-			NumEnums:      4,
-			NumMessages:   23,
+			NumEnums:      5,
+			NumMessages:   30,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -696,6 +696,7 @@ type CheckedInvitation struct {
 	state                 protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Invitation *KnownInvitation       `protobuf:"bytes,1,opt,name=invitation,proto3"`
 	xxx_hidden_Replaced   bool                   `protobuf:"varint,2,opt,name=replaced,proto3"`
+	xxx_hidden_Deleted    bool                   `protobuf:"varint,3,opt,name=deleted,proto3"`
 	unknownFields         protoimpl.UnknownFields
 	sizeCache             protoimpl.SizeCache
 }
@@ -739,12 +740,23 @@ func (x *CheckedInvitation) GetReplaced() bool {
 	return false
 }
 
+func (x *CheckedInvitation) GetDeleted() bool {
+	if x != nil {
+		return x.xxx_hidden_Deleted
+	}
+	return false
+}
+
 func (x *CheckedInvitation) SetInvitation(v *KnownInvitation) {
 	x.xxx_hidden_Invitation = v
 }
 
 func (x *CheckedInvitation) SetReplaced(v bool) {
 	x.xxx_hidden_Replaced = v
+}
+
+func (x *CheckedInvitation) SetDeleted(v bool) {
+	x.xxx_hidden_Deleted = v
 }
 
 func (x *CheckedInvitation) HasInvitation() bool {
@@ -765,6 +777,8 @@ type CheckedInvitation_builder struct {
 	Invitation *KnownInvitation
 	// The code no longer works, because it was replaced or revoked.
 	Replaced bool
+	// An organiser has deleted the guest. The invitation counts as removed, but the person may be invited again.
+	Deleted bool
 }
 
 func (b0 CheckedInvitation_builder) Build() *CheckedInvitation {
@@ -773,6 +787,7 @@ func (b0 CheckedInvitation_builder) Build() *CheckedInvitation {
 	_, _ = b, x
 	x.xxx_hidden_Invitation = b.Invitation
 	x.xxx_hidden_Replaced = b.Replaced
+	x.xxx_hidden_Deleted = b.Deleted
 	return m0
 }
 
@@ -1083,12 +1098,13 @@ const file_pinfold_gateway_v1_import_proto_rawDesc = "" +
 	"\x17CheckInvitationsRequest\x12\x14\n" +
 	"\x05codes\x18\x01 \x03(\tR\x05codes\"[\n" +
 	"\x18CheckInvitationsResponse\x12?\n" +
-	"\aresults\x18\x01 \x03(\v2%.pinfold.gateway.v1.CheckedInvitationR\aresults\"t\n" +
+	"\aresults\x18\x01 \x03(\v2%.pinfold.gateway.v1.CheckedInvitationR\aresults\"\x8e\x01\n" +
 	"\x11CheckedInvitation\x12C\n" +
 	"\n" +
 	"invitation\x18\x01 \x01(\v2#.pinfold.gateway.v1.KnownInvitationR\n" +
 	"invitation\x12\x1a\n" +
-	"\breplaced\x18\x02 \x01(\bR\breplaced\"\xfc\x01\n" +
+	"\breplaced\x18\x02 \x01(\bR\breplaced\x12\x18\n" +
+	"\adeleted\x18\x03 \x01(\bR\adeleted\"\xfc\x01\n" +
 	"\x10InvitationChange\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x128\n" +
 	"\battendee\x18\x02 \x01(\v2\x1c.pinfold.gateway.v1.AttendeeR\battendee\x12\x1a\n" +

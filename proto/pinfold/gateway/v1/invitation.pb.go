@@ -716,6 +716,7 @@ type FindInvitationsResponse struct {
 	state                  protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Invitations *[]*Invitation         `protobuf:"bytes,1,rep,name=invitations,proto3"`
 	xxx_hidden_Total       uint32                 `protobuf:"varint,2,opt,name=total,proto3"`
+	xxx_hidden_Near        *[]*Invitation         `protobuf:"bytes,3,rep,name=near,proto3"`
 	unknownFields          protoimpl.UnknownFields
 	sizeCache              protoimpl.SizeCache
 }
@@ -761,12 +762,25 @@ func (x *FindInvitationsResponse) GetTotal() uint32 {
 	return 0
 }
 
+func (x *FindInvitationsResponse) GetNear() []*Invitation {
+	if x != nil {
+		if x.xxx_hidden_Near != nil {
+			return *x.xxx_hidden_Near
+		}
+	}
+	return nil
+}
+
 func (x *FindInvitationsResponse) SetInvitations(v []*Invitation) {
 	x.xxx_hidden_Invitations = &v
 }
 
 func (x *FindInvitationsResponse) SetTotal(v uint32) {
 	x.xxx_hidden_Total = v
+}
+
+func (x *FindInvitationsResponse) SetNear(v []*Invitation) {
+	x.xxx_hidden_Near = &v
 }
 
 type FindInvitationsResponse_builder struct {
@@ -776,6 +790,8 @@ type FindInvitationsResponse_builder struct {
 	Invitations []*Invitation
 	// The number of matches, including those that were not returned.
 	Total uint32
+	// Up to 10 other invitations whose name nearly matches, best first. It is empty if `total` is 10 or more.
+	Near []*Invitation
 }
 
 func (b0 FindInvitationsResponse_builder) Build() *FindInvitationsResponse {
@@ -784,6 +800,7 @@ func (b0 FindInvitationsResponse_builder) Build() *FindInvitationsResponse {
 	_, _ = b, x
 	x.xxx_hidden_Invitations = &b.Invitations
 	x.xxx_hidden_Total = b.Total
+	x.xxx_hidden_Near = &b.Near
 	return m0
 }
 
@@ -1194,10 +1211,11 @@ const file_pinfold_gateway_v1_invitation_proto_rawDesc = "" +
 	"\tcancelled\x18\x05 \x01(\bR\tcancelled\"F\n" +
 	"\x16FindInvitationsRequest\x12\x14\n" +
 	"\x05query\x18\x01 \x01(\tR\x05query\x12\x16\n" +
-	"\x06wearer\x18\x02 \x01(\tR\x06wearer\"q\n" +
+	"\x06wearer\x18\x02 \x01(\tR\x06wearer\"\xa5\x01\n" +
 	"\x17FindInvitationsResponse\x12@\n" +
 	"\vinvitations\x18\x01 \x03(\v2\x1e.pinfold.gateway.v1.InvitationR\vinvitations\x12\x14\n" +
-	"\x05total\x18\x02 \x01(\rR\x05total\"*\n" +
+	"\x05total\x18\x02 \x01(\rR\x05total\x122\n" +
+	"\x04near\x18\x03 \x03(\v2\x1e.pinfold.gateway.v1.InvitationR\x04near\"*\n" +
 	"\x18ReissueInvitationRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\"\x80\x01\n" +
 	"\x19ReissueInvitationResponse\x12\x12\n" +
@@ -1252,23 +1270,24 @@ var file_pinfold_gateway_v1_invitation_proto_depIdxs = []int32{
 	0,  // 3: pinfold.gateway.v1.InvitationResult.outcome:type_name -> pinfold.gateway.v1.InvitationOutcome
 	1,  // 4: pinfold.gateway.v1.Invitation.attendee:type_name -> pinfold.gateway.v1.Attendee
 	6,  // 5: pinfold.gateway.v1.FindInvitationsResponse.invitations:type_name -> pinfold.gateway.v1.Invitation
-	15, // 6: pinfold.gateway.v1.ReissueInvitationResponse.kind:type_name -> pinfold.gateway.v1.CodeKind
-	1,  // 7: pinfold.gateway.v1.GetMyInvitationResponse.attendee:type_name -> pinfold.gateway.v1.Attendee
-	3,  // 8: pinfold.gateway.v1.InvitationService.CreateInvitations:input_type -> pinfold.gateway.v1.CreateInvitationsRequest
-	7,  // 9: pinfold.gateway.v1.InvitationService.FindInvitations:input_type -> pinfold.gateway.v1.FindInvitationsRequest
-	9,  // 10: pinfold.gateway.v1.InvitationService.ReissueInvitation:input_type -> pinfold.gateway.v1.ReissueInvitationRequest
-	11, // 11: pinfold.gateway.v1.InvitationService.RevokeInvitation:input_type -> pinfold.gateway.v1.RevokeInvitationRequest
-	13, // 12: pinfold.gateway.v1.InvitationService.GetMyInvitation:input_type -> pinfold.gateway.v1.GetMyInvitationRequest
-	4,  // 13: pinfold.gateway.v1.InvitationService.CreateInvitations:output_type -> pinfold.gateway.v1.CreateInvitationsResponse
-	8,  // 14: pinfold.gateway.v1.InvitationService.FindInvitations:output_type -> pinfold.gateway.v1.FindInvitationsResponse
-	10, // 15: pinfold.gateway.v1.InvitationService.ReissueInvitation:output_type -> pinfold.gateway.v1.ReissueInvitationResponse
-	12, // 16: pinfold.gateway.v1.InvitationService.RevokeInvitation:output_type -> pinfold.gateway.v1.RevokeInvitationResponse
-	14, // 17: pinfold.gateway.v1.InvitationService.GetMyInvitation:output_type -> pinfold.gateway.v1.GetMyInvitationResponse
-	13, // [13:18] is the sub-list for method output_type
-	8,  // [8:13] is the sub-list for method input_type
-	8,  // [8:8] is the sub-list for extension type_name
-	8,  // [8:8] is the sub-list for extension extendee
-	0,  // [0:8] is the sub-list for field type_name
+	6,  // 6: pinfold.gateway.v1.FindInvitationsResponse.near:type_name -> pinfold.gateway.v1.Invitation
+	15, // 7: pinfold.gateway.v1.ReissueInvitationResponse.kind:type_name -> pinfold.gateway.v1.CodeKind
+	1,  // 8: pinfold.gateway.v1.GetMyInvitationResponse.attendee:type_name -> pinfold.gateway.v1.Attendee
+	3,  // 9: pinfold.gateway.v1.InvitationService.CreateInvitations:input_type -> pinfold.gateway.v1.CreateInvitationsRequest
+	7,  // 10: pinfold.gateway.v1.InvitationService.FindInvitations:input_type -> pinfold.gateway.v1.FindInvitationsRequest
+	9,  // 11: pinfold.gateway.v1.InvitationService.ReissueInvitation:input_type -> pinfold.gateway.v1.ReissueInvitationRequest
+	11, // 12: pinfold.gateway.v1.InvitationService.RevokeInvitation:input_type -> pinfold.gateway.v1.RevokeInvitationRequest
+	13, // 13: pinfold.gateway.v1.InvitationService.GetMyInvitation:input_type -> pinfold.gateway.v1.GetMyInvitationRequest
+	4,  // 14: pinfold.gateway.v1.InvitationService.CreateInvitations:output_type -> pinfold.gateway.v1.CreateInvitationsResponse
+	8,  // 15: pinfold.gateway.v1.InvitationService.FindInvitations:output_type -> pinfold.gateway.v1.FindInvitationsResponse
+	10, // 16: pinfold.gateway.v1.InvitationService.ReissueInvitation:output_type -> pinfold.gateway.v1.ReissueInvitationResponse
+	12, // 17: pinfold.gateway.v1.InvitationService.RevokeInvitation:output_type -> pinfold.gateway.v1.RevokeInvitationResponse
+	14, // 18: pinfold.gateway.v1.InvitationService.GetMyInvitation:output_type -> pinfold.gateway.v1.GetMyInvitationResponse
+	14, // [14:19] is the sub-list for method output_type
+	9,  // [9:14] is the sub-list for method input_type
+	9,  // [9:9] is the sub-list for extension type_name
+	9,  // [9:9] is the sub-list for extension extendee
+	0,  // [0:9] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_invitation_proto_init() }

@@ -22,16 +22,17 @@ const (
 
 // Notice is a warning or an error for an organiser.
 type Notice struct {
-	state             protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Code   string                 `protobuf:"bytes,1,opt,name=code,proto3"`
-	xxx_hidden_Text   string                 `protobuf:"bytes,2,opt,name=text,proto3"`
-	xxx_hidden_Count  uint32                 `protobuf:"varint,3,opt,name=count,proto3"`
-	xxx_hidden_Line   uint32                 `protobuf:"varint,4,opt,name=line,proto3"`
-	xxx_hidden_Column uint32                 `protobuf:"varint,5,opt,name=column,proto3"`
-	xxx_hidden_Fixes  *[]*Fix                `protobuf:"bytes,6,rep,name=fixes,proto3"`
-	xxx_hidden_Values map[string]string      `protobuf:"bytes,7,rep,name=values,proto3" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Code    string                 `protobuf:"bytes,1,opt,name=code,proto3"`
+	xxx_hidden_Text    string                 `protobuf:"bytes,2,opt,name=text,proto3"`
+	xxx_hidden_Count   uint32                 `protobuf:"varint,3,opt,name=count,proto3"`
+	xxx_hidden_Line    uint32                 `protobuf:"varint,4,opt,name=line,proto3"`
+	xxx_hidden_Column  uint32                 `protobuf:"varint,5,opt,name=column,proto3"`
+	xxx_hidden_Fixes   *[]*Fix                `protobuf:"bytes,6,rep,name=fixes,proto3"`
+	xxx_hidden_Values  map[string]string      `protobuf:"bytes,7,rep,name=values,proto3" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	xxx_hidden_Answers *[]*Fix                `protobuf:"bytes,8,rep,name=answers,proto3"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *Notice) Reset() {
@@ -110,6 +111,15 @@ func (x *Notice) GetValues() map[string]string {
 	return nil
 }
 
+func (x *Notice) GetAnswers() []*Fix {
+	if x != nil {
+		if x.xxx_hidden_Answers != nil {
+			return *x.xxx_hidden_Answers
+		}
+	}
+	return nil
+}
+
 func (x *Notice) SetCode(v string) {
 	x.xxx_hidden_Code = v
 }
@@ -138,6 +148,10 @@ func (x *Notice) SetValues(v map[string]string) {
 	x.xxx_hidden_Values = v
 }
 
+func (x *Notice) SetAnswers(v []*Fix) {
+	x.xxx_hidden_Answers = &v
+}
+
 type Notice_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -155,6 +169,9 @@ type Notice_builder struct {
 	Fixes []*Fix
 	// The values that `text` names, such as a column's header, so that a client can word the notice in another language.
 	Values map[string]string
+	// If set, the notice is a question whose answer changes who is invited or what is printed. Each answer is complete,
+	// and the first keeps the reading as it is.
+	Answers []*Fix
 }
 
 func (b0 Notice_builder) Build() *Notice {
@@ -168,6 +185,7 @@ func (b0 Notice_builder) Build() *Notice {
 	x.xxx_hidden_Column = b.Column
 	x.xxx_hidden_Fixes = &b.Fixes
 	x.xxx_hidden_Values = b.Values
+	x.xxx_hidden_Answers = &b.Answers
 	return m0
 }
 
@@ -267,6 +285,7 @@ type ListChoices struct {
 	xxx_hidden_Column []string               `protobuf:"bytes,2,rep,name=column,proto3"`
 	xxx_hidden_Status []string               `protobuf:"bytes,3,rep,name=status,proto3"`
 	xxx_hidden_Skip   []string               `protobuf:"bytes,4,rep,name=skip,proto3"`
+	xxx_hidden_Answer []string               `protobuf:"bytes,5,rep,name=answer,proto3"`
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
 }
@@ -324,6 +343,13 @@ func (x *ListChoices) GetSkip() []string {
 	return nil
 }
 
+func (x *ListChoices) GetAnswer() []string {
+	if x != nil {
+		return x.xxx_hidden_Answer
+	}
+	return nil
+}
+
 func (x *ListChoices) SetSheet(v string) {
 	x.xxx_hidden_Sheet = v
 }
@@ -340,6 +366,10 @@ func (x *ListChoices) SetSkip(v []string) {
 	x.xxx_hidden_Skip = v
 }
 
+func (x *ListChoices) SetAnswer(v []string) {
+	x.xxx_hidden_Answer = v
+}
+
 type ListChoices_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -351,6 +381,8 @@ type ListChoices_builder struct {
 	Status []string
 	// Rows to skip by a value in any column, as `HEADER=VALUE`. They count as cancelled tickets.
 	Skip []string
+	// Answers to questions, copied from a notice's `answers` with the setting `answer`. There is no flag for them.
+	Answer []string
 }
 
 func (b0 ListChoices_builder) Build() *ListChoices {
@@ -361,6 +393,7 @@ func (b0 ListChoices_builder) Build() *ListChoices {
 	x.xxx_hidden_Column = b.Column
 	x.xxx_hidden_Status = b.Status
 	x.xxx_hidden_Skip = b.Skip
+	x.xxx_hidden_Answer = b.Answer
 	return m0
 }
 
@@ -370,6 +403,7 @@ type UsedColumn struct {
 	xxx_hidden_Number uint32                 `protobuf:"varint,1,opt,name=number,proto3"`
 	xxx_hidden_Header string                 `protobuf:"bytes,2,opt,name=header,proto3"`
 	xxx_hidden_Field  string                 `protobuf:"bytes,3,opt,name=field,proto3"`
+	xxx_hidden_Values *[]*ColumnValue        `protobuf:"bytes,4,rep,name=values,proto3"`
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
 }
@@ -420,6 +454,15 @@ func (x *UsedColumn) GetField() string {
 	return ""
 }
 
+func (x *UsedColumn) GetValues() []*ColumnValue {
+	if x != nil {
+		if x.xxx_hidden_Values != nil {
+			return *x.xxx_hidden_Values
+		}
+	}
+	return nil
+}
+
 func (x *UsedColumn) SetNumber(v uint32) {
 	x.xxx_hidden_Number = v
 }
@@ -432,6 +475,10 @@ func (x *UsedColumn) SetField(v string) {
 	x.xxx_hidden_Field = v
 }
 
+func (x *UsedColumn) SetValues(v []*ColumnValue) {
+	x.xxx_hidden_Values = &v
+}
+
 type UsedColumn_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -441,6 +488,8 @@ type UsedColumn_builder struct {
 	Header string
 	// What the column was read as, such as `name`.
 	Field string
+	// The distinct values of a status column, if there are few.
+	Values []*ColumnValue
 }
 
 func (b0 UsedColumn_builder) Build() *UsedColumn {
@@ -450,6 +499,7 @@ func (b0 UsedColumn_builder) Build() *UsedColumn {
 	x.xxx_hidden_Number = b.Number
 	x.xxx_hidden_Header = b.Header
 	x.xxx_hidden_Field = b.Field
+	x.xxx_hidden_Values = &b.Values
 	return m0
 }
 
@@ -635,11 +685,16 @@ func (b0 ColumnValue_builder) Build() *ColumnValue {
 
 // SkippedRow is a row that was left out.
 type SkippedRow struct {
-	state             protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Line   uint32                 `protobuf:"varint,1,opt,name=line,proto3"`
-	xxx_hidden_Reason string                 `protobuf:"bytes,2,opt,name=reason,proto3"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	state                  protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Line        uint32                 `protobuf:"varint,1,opt,name=line,proto3"`
+	xxx_hidden_Reason      string                 `protobuf:"bytes,2,opt,name=reason,proto3"`
+	xxx_hidden_Code        string                 `protobuf:"bytes,3,opt,name=code,proto3"`
+	xxx_hidden_Column      uint32                 `protobuf:"varint,4,opt,name=column,proto3"`
+	xxx_hidden_Header      string                 `protobuf:"bytes,5,opt,name=header,proto3"`
+	xxx_hidden_Value       string                 `protobuf:"bytes,6,opt,name=value,proto3"`
+	xxx_hidden_EarlierLine uint32                 `protobuf:"varint,7,opt,name=earlier_line,json=earlierLine,proto3"`
+	unknownFields          protoimpl.UnknownFields
+	sizeCache              protoimpl.SizeCache
 }
 
 func (x *SkippedRow) Reset() {
@@ -681,12 +736,67 @@ func (x *SkippedRow) GetReason() string {
 	return ""
 }
 
+func (x *SkippedRow) GetCode() string {
+	if x != nil {
+		return x.xxx_hidden_Code
+	}
+	return ""
+}
+
+func (x *SkippedRow) GetColumn() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Column
+	}
+	return 0
+}
+
+func (x *SkippedRow) GetHeader() string {
+	if x != nil {
+		return x.xxx_hidden_Header
+	}
+	return ""
+}
+
+func (x *SkippedRow) GetValue() string {
+	if x != nil {
+		return x.xxx_hidden_Value
+	}
+	return ""
+}
+
+func (x *SkippedRow) GetEarlierLine() uint32 {
+	if x != nil {
+		return x.xxx_hidden_EarlierLine
+	}
+	return 0
+}
+
 func (x *SkippedRow) SetLine(v uint32) {
 	x.xxx_hidden_Line = v
 }
 
 func (x *SkippedRow) SetReason(v string) {
 	x.xxx_hidden_Reason = v
+}
+
+func (x *SkippedRow) SetCode(v string) {
+	x.xxx_hidden_Code = v
+}
+
+func (x *SkippedRow) SetColumn(v uint32) {
+	x.xxx_hidden_Column = v
+}
+
+func (x *SkippedRow) SetHeader(v string) {
+	x.xxx_hidden_Header = v
+}
+
+func (x *SkippedRow) SetValue(v string) {
+	x.xxx_hidden_Value = v
+}
+
+func (x *SkippedRow) SetEarlierLine(v uint32) {
+	x.xxx_hidden_EarlierLine = v
 }
 
 type SkippedRow_builder struct {
@@ -696,6 +806,16 @@ type SkippedRow_builder struct {
 	Line uint32
 	// The reason, in English.
 	Reason string
+	// The kind of reason, in snake_case. Later releases may add others.
+	Code string
+	// The number of the column that decided, or 0.
+	Column uint32
+	// That column's header, if it has one.
+	Header string
+	// The row's value in that column.
+	Value string
+	// The earlier line that the row repeats or belongs to, or 0.
+	EarlierLine uint32
 }
 
 func (b0 SkippedRow_builder) Build() *SkippedRow {
@@ -704,6 +824,191 @@ func (b0 SkippedRow_builder) Build() *SkippedRow {
 	_, _ = b, x
 	x.xxx_hidden_Line = b.Line
 	x.xxx_hidden_Reason = b.Reason
+	x.xxx_hidden_Code = b.Code
+	x.xxx_hidden_Column = b.Column
+	x.xxx_hidden_Header = b.Header
+	x.xxx_hidden_Value = b.Value
+	x.xxx_hidden_EarlierLine = b.EarlierLine
+	return m0
+}
+
+// FileSample is the beginning of a file, as a table.
+type FileSample struct {
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Headers []string               `protobuf:"bytes,1,rep,name=headers,proto3"`
+	xxx_hidden_Rows    *[]*SampleRow          `protobuf:"bytes,2,rep,name=rows,proto3"`
+	xxx_hidden_Sheets  []string               `protobuf:"bytes,3,rep,name=sheets,proto3"`
+	xxx_hidden_Sheet   string                 `protobuf:"bytes,4,opt,name=sheet,proto3"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *FileSample) Reset() {
+	*x = FileSample{}
+	mi := &file_pinfold_gateway_v1_list_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *FileSample) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*FileSample) ProtoMessage() {}
+
+func (x *FileSample) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_list_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *FileSample) GetHeaders() []string {
+	if x != nil {
+		return x.xxx_hidden_Headers
+	}
+	return nil
+}
+
+func (x *FileSample) GetRows() []*SampleRow {
+	if x != nil {
+		if x.xxx_hidden_Rows != nil {
+			return *x.xxx_hidden_Rows
+		}
+	}
+	return nil
+}
+
+func (x *FileSample) GetSheets() []string {
+	if x != nil {
+		return x.xxx_hidden_Sheets
+	}
+	return nil
+}
+
+func (x *FileSample) GetSheet() string {
+	if x != nil {
+		return x.xxx_hidden_Sheet
+	}
+	return ""
+}
+
+func (x *FileSample) SetHeaders(v []string) {
+	x.xxx_hidden_Headers = v
+}
+
+func (x *FileSample) SetRows(v []*SampleRow) {
+	x.xxx_hidden_Rows = &v
+}
+
+func (x *FileSample) SetSheets(v []string) {
+	x.xxx_hidden_Sheets = v
+}
+
+func (x *FileSample) SetSheet(v string) {
+	x.xxx_hidden_Sheet = v
+}
+
+type FileSample_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The header of each column. They are all empty if no header was recognised.
+	Headers []string
+	// The first rows, and a few later ones that are skipped or that a question is about.
+	Rows []*SampleRow
+	// The visible sheets of a workbook.
+	Sheets []string
+	// The sheet that the rows are from.
+	Sheet string
+}
+
+func (b0 FileSample_builder) Build() *FileSample {
+	m0 := &FileSample{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Headers = b.Headers
+	x.xxx_hidden_Rows = &b.Rows
+	x.xxx_hidden_Sheets = b.Sheets
+	x.xxx_hidden_Sheet = b.Sheet
+	return m0
+}
+
+// SampleRow is a row of a file.
+type SampleRow struct {
+	state            protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Line  uint32                 `protobuf:"varint,1,opt,name=line,proto3"`
+	xxx_hidden_Cells []string               `protobuf:"bytes,2,rep,name=cells,proto3"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
+}
+
+func (x *SampleRow) Reset() {
+	*x = SampleRow{}
+	mi := &file_pinfold_gateway_v1_list_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SampleRow) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SampleRow) ProtoMessage() {}
+
+func (x *SampleRow) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_list_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *SampleRow) GetLine() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Line
+	}
+	return 0
+}
+
+func (x *SampleRow) GetCells() []string {
+	if x != nil {
+		return x.xxx_hidden_Cells
+	}
+	return nil
+}
+
+func (x *SampleRow) SetLine(v uint32) {
+	x.xxx_hidden_Line = v
+}
+
+func (x *SampleRow) SetCells(v []string) {
+	x.xxx_hidden_Cells = v
+}
+
+type SampleRow_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The line of the file, counted from 1.
+	Line uint32
+	// The values, shortened. A value that may be a ticket's secret is replaced with `•••`.
+	Cells []string
+}
+
+func (b0 SampleRow_builder) Build() *SampleRow {
+	m0 := &SampleRow{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Line = b.Line
+	x.xxx_hidden_Cells = b.Cells
 	return m0
 }
 
@@ -711,7 +1016,7 @@ var File_pinfold_gateway_v1_list_proto protoreflect.FileDescriptor
 
 const file_pinfold_gateway_v1_list_proto_rawDesc = "" +
 	"\n" +
-	"\x1dpinfold/gateway/v1/list.proto\x12\x12pinfold.gateway.v1\"\x9c\x02\n" +
+	"\x1dpinfold/gateway/v1/list.proto\x12\x12pinfold.gateway.v1\"\xcf\x02\n" +
 	"\x06Notice\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\tR\x04code\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\tR\x04text\x12\x14\n" +
@@ -719,24 +1024,27 @@ const file_pinfold_gateway_v1_list_proto_rawDesc = "" +
 	"\x04line\x18\x04 \x01(\rR\x04line\x12\x16\n" +
 	"\x06column\x18\x05 \x01(\rR\x06column\x12-\n" +
 	"\x05fixes\x18\x06 \x03(\v2\x17.pinfold.gateway.v1.FixR\x05fixes\x12>\n" +
-	"\x06values\x18\a \x03(\v2&.pinfold.gateway.v1.Notice.ValuesEntryR\x06values\x1a9\n" +
+	"\x06values\x18\a \x03(\v2&.pinfold.gateway.v1.Notice.ValuesEntryR\x06values\x121\n" +
+	"\aanswers\x18\b \x03(\v2\x17.pinfold.gateway.v1.FixR\aanswers\x1a9\n" +
 	"\vValuesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"Q\n" +
 	"\x03Fix\x12\x18\n" +
 	"\apurpose\x18\x01 \x01(\tR\apurpose\x12\x18\n" +
 	"\asetting\x18\x02 \x01(\tR\asetting\x12\x16\n" +
-	"\x06values\x18\x03 \x03(\tR\x06values\"g\n" +
+	"\x06values\x18\x03 \x03(\tR\x06values\"\x7f\n" +
 	"\vListChoices\x12\x14\n" +
 	"\x05sheet\x18\x01 \x01(\tR\x05sheet\x12\x16\n" +
 	"\x06column\x18\x02 \x03(\tR\x06column\x12\x16\n" +
 	"\x06status\x18\x03 \x03(\tR\x06status\x12\x12\n" +
-	"\x04skip\x18\x04 \x03(\tR\x04skip\"R\n" +
+	"\x04skip\x18\x04 \x03(\tR\x04skip\x12\x16\n" +
+	"\x06answer\x18\x05 \x03(\tR\x06answer\"\x8b\x01\n" +
 	"\n" +
 	"UsedColumn\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12\x16\n" +
 	"\x06header\x18\x02 \x01(\tR\x06header\x12\x14\n" +
-	"\x05field\x18\x03 \x01(\tR\x05field\"\x91\x01\n" +
+	"\x05field\x18\x03 \x01(\tR\x05field\x127\n" +
+	"\x06values\x18\x04 \x03(\v2\x1f.pinfold.gateway.v1.ColumnValueR\x06values\"\x91\x01\n" +
 	"\fUnusedColumn\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12\x16\n" +
 	"\x06header\x18\x02 \x01(\tR\x06header\x12\x18\n" +
@@ -744,13 +1052,27 @@ const file_pinfold_gateway_v1_list_proto_rawDesc = "" +
 	"\x06values\x18\x04 \x03(\v2\x1f.pinfold.gateway.v1.ColumnValueR\x06values\"7\n" +
 	"\vColumnValue\x12\x14\n" +
 	"\x05value\x18\x01 \x01(\tR\x05value\x12\x12\n" +
-	"\x04rows\x18\x02 \x01(\rR\x04rows\"8\n" +
+	"\x04rows\x18\x02 \x01(\rR\x04rows\"\xb5\x01\n" +
 	"\n" +
 	"SkippedRow\x12\x12\n" +
 	"\x04line\x18\x01 \x01(\rR\x04line\x12\x16\n" +
-	"\x06reason\x18\x02 \x01(\tR\x06reasonB,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
+	"\x06reason\x18\x02 \x01(\tR\x06reason\x12\x12\n" +
+	"\x04code\x18\x03 \x01(\tR\x04code\x12\x16\n" +
+	"\x06column\x18\x04 \x01(\rR\x06column\x12\x16\n" +
+	"\x06header\x18\x05 \x01(\tR\x06header\x12\x14\n" +
+	"\x05value\x18\x06 \x01(\tR\x05value\x12!\n" +
+	"\fearlier_line\x18\a \x01(\rR\vearlierLine\"\x87\x01\n" +
+	"\n" +
+	"FileSample\x12\x18\n" +
+	"\aheaders\x18\x01 \x03(\tR\aheaders\x121\n" +
+	"\x04rows\x18\x02 \x03(\v2\x1d.pinfold.gateway.v1.SampleRowR\x04rows\x12\x16\n" +
+	"\x06sheets\x18\x03 \x03(\tR\x06sheets\x12\x14\n" +
+	"\x05sheet\x18\x04 \x01(\tR\x05sheet\"5\n" +
+	"\tSampleRow\x12\x12\n" +
+	"\x04line\x18\x01 \x01(\rR\x04line\x12\x14\n" +
+	"\x05cells\x18\x02 \x03(\tR\x05cellsB,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
 
-var file_pinfold_gateway_v1_list_proto_msgTypes = make([]protoimpl.MessageInfo, 8)
+var file_pinfold_gateway_v1_list_proto_msgTypes = make([]protoimpl.MessageInfo, 10)
 var file_pinfold_gateway_v1_list_proto_goTypes = []any{
 	(*Notice)(nil),       // 0: pinfold.gateway.v1.Notice
 	(*Fix)(nil),          // 1: pinfold.gateway.v1.Fix
@@ -759,17 +1081,22 @@ var file_pinfold_gateway_v1_list_proto_goTypes = []any{
 	(*UnusedColumn)(nil), // 4: pinfold.gateway.v1.UnusedColumn
 	(*ColumnValue)(nil),  // 5: pinfold.gateway.v1.ColumnValue
 	(*SkippedRow)(nil),   // 6: pinfold.gateway.v1.SkippedRow
-	nil,                  // 7: pinfold.gateway.v1.Notice.ValuesEntry
+	(*FileSample)(nil),   // 7: pinfold.gateway.v1.FileSample
+	(*SampleRow)(nil),    // 8: pinfold.gateway.v1.SampleRow
+	nil,                  // 9: pinfold.gateway.v1.Notice.ValuesEntry
 }
 var file_pinfold_gateway_v1_list_proto_depIdxs = []int32{
 	1, // 0: pinfold.gateway.v1.Notice.fixes:type_name -> pinfold.gateway.v1.Fix
-	7, // 1: pinfold.gateway.v1.Notice.values:type_name -> pinfold.gateway.v1.Notice.ValuesEntry
-	5, // 2: pinfold.gateway.v1.UnusedColumn.values:type_name -> pinfold.gateway.v1.ColumnValue
-	3, // [3:3] is the sub-list for method output_type
-	3, // [3:3] is the sub-list for method input_type
-	3, // [3:3] is the sub-list for extension type_name
-	3, // [3:3] is the sub-list for extension extendee
-	0, // [0:3] is the sub-list for field type_name
+	9, // 1: pinfold.gateway.v1.Notice.values:type_name -> pinfold.gateway.v1.Notice.ValuesEntry
+	1, // 2: pinfold.gateway.v1.Notice.answers:type_name -> pinfold.gateway.v1.Fix
+	5, // 3: pinfold.gateway.v1.UsedColumn.values:type_name -> pinfold.gateway.v1.ColumnValue
+	5, // 4: pinfold.gateway.v1.UnusedColumn.values:type_name -> pinfold.gateway.v1.ColumnValue
+	8, // 5: pinfold.gateway.v1.FileSample.rows:type_name -> pinfold.gateway.v1.SampleRow
+	6, // [6:6] is the sub-list for method output_type
+	6, // [6:6] is the sub-list for method input_type
+	6, // [6:6] is the sub-list for extension type_name
+	6, // [6:6] is the sub-list for extension extendee
+	0, // [0:6] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_list_proto_init() }
@@ -783,7 +1110,7 @@ func file_pinfold_gateway_v1_list_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_gateway_v1_list_proto_rawDesc), len(file_pinfold_gateway_v1_list_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   8,
+			NumMessages:   10,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -435,6 +435,7 @@ type FindAccountsResponse struct {
 	state               protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Accounts *[]*Moderation         `protobuf:"bytes,1,rep,name=accounts,proto3"`
 	xxx_hidden_Total    uint32                 `protobuf:"varint,2,opt,name=total,proto3"`
+	xxx_hidden_Near     *[]*Moderation         `protobuf:"bytes,3,rep,name=near,proto3"`
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
 }
@@ -480,12 +481,25 @@ func (x *FindAccountsResponse) GetTotal() uint32 {
 	return 0
 }
 
+func (x *FindAccountsResponse) GetNear() []*Moderation {
+	if x != nil {
+		if x.xxx_hidden_Near != nil {
+			return *x.xxx_hidden_Near
+		}
+	}
+	return nil
+}
+
 func (x *FindAccountsResponse) SetAccounts(v []*Moderation) {
 	x.xxx_hidden_Accounts = &v
 }
 
 func (x *FindAccountsResponse) SetTotal(v uint32) {
 	x.xxx_hidden_Total = v
+}
+
+func (x *FindAccountsResponse) SetNear(v []*Moderation) {
+	x.xxx_hidden_Near = &v
 }
 
 type FindAccountsResponse_builder struct {
@@ -495,6 +509,8 @@ type FindAccountsResponse_builder struct {
 	Accounts []*Moderation
 	// The number of matches, including those that were not returned.
 	Total uint32
+	// Up to 10 other accounts whose name nearly matches, best first. It is empty if `total` is 10 or more.
+	Near []*Moderation
 }
 
 func (b0 FindAccountsResponse_builder) Build() *FindAccountsResponse {
@@ -503,6 +519,7 @@ func (b0 FindAccountsResponse_builder) Build() *FindAccountsResponse {
 	_, _ = b, x
 	x.xxx_hidden_Accounts = &b.Accounts
 	x.xxx_hidden_Total = b.Total
+	x.xxx_hidden_Near = &b.Near
 	return m0
 }
 
@@ -1295,10 +1312,11 @@ const file_pinfold_gateway_v1_moderation_proto_rawDesc = "" +
 	"\x05query\x18\x01 \x01(\tR\x05query\x12\x1e\n" +
 	"\n" +
 	"restricted\x18\x02 \x01(\bR\n" +
-	"restricted\"h\n" +
+	"restricted\"\x9c\x01\n" +
 	"\x14FindAccountsResponse\x12:\n" +
 	"\baccounts\x18\x01 \x03(\v2\x1e.pinfold.gateway.v1.ModerationR\baccounts\x12\x14\n" +
-	"\x05total\x18\x02 \x01(\rR\x05total\".\n" +
+	"\x05total\x18\x02 \x01(\rR\x05total\x122\n" +
+	"\x04near\x18\x03 \x03(\v2\x1e.pinfold.gateway.v1.ModerationR\x04near\".\n" +
 	"\x14GetModerationRequest\x12\x16\n" +
 	"\x06wearer\x18\x01 \x01(\tR\x06wearer\"s\n" +
 	"\x16RestrictAccountRequest\x12\x16\n" +
@@ -1380,31 +1398,32 @@ var file_pinfold_gateway_v1_moderation_proto_depIdxs = []int32{
 	3,  // 1: pinfold.gateway.v1.Moderation.history:type_name -> pinfold.gateway.v1.RestrictionChange
 	0,  // 2: pinfold.gateway.v1.RestrictionChange.restriction:type_name -> pinfold.gateway.v1.Restriction
 	2,  // 3: pinfold.gateway.v1.FindAccountsResponse.accounts:type_name -> pinfold.gateway.v1.Moderation
-	0,  // 4: pinfold.gateway.v1.RestrictAccountRequest.restriction:type_name -> pinfold.gateway.v1.Restriction
-	1,  // 5: pinfold.gateway.v1.FileComplaintRequest.kind:type_name -> pinfold.gateway.v1.ComplaintKind
-	15, // 6: pinfold.gateway.v1.FileComplaintRequest.card:type_name -> pinfold.card.v1.Shown
-	2,  // 7: pinfold.gateway.v1.Complaint.account:type_name -> pinfold.gateway.v1.Moderation
-	1,  // 8: pinfold.gateway.v1.Complaint.kind:type_name -> pinfold.gateway.v1.ComplaintKind
-	15, // 9: pinfold.gateway.v1.Complaint.card:type_name -> pinfold.card.v1.Shown
-	15, // 10: pinfold.gateway.v1.Complaint.stored_card:type_name -> pinfold.card.v1.Shown
-	10, // 11: pinfold.gateway.v1.ListComplaintsResponse.complaints:type_name -> pinfold.gateway.v1.Complaint
-	4,  // 12: pinfold.gateway.v1.ModerationService.FindAccounts:input_type -> pinfold.gateway.v1.FindAccountsRequest
-	6,  // 13: pinfold.gateway.v1.ModerationService.GetModeration:input_type -> pinfold.gateway.v1.GetModerationRequest
-	7,  // 14: pinfold.gateway.v1.ModerationService.RestrictAccount:input_type -> pinfold.gateway.v1.RestrictAccountRequest
-	8,  // 15: pinfold.gateway.v1.ModerationService.FileComplaint:input_type -> pinfold.gateway.v1.FileComplaintRequest
-	11, // 16: pinfold.gateway.v1.ModerationService.ListComplaints:input_type -> pinfold.gateway.v1.ListComplaintsRequest
-	13, // 17: pinfold.gateway.v1.ModerationService.CloseComplaint:input_type -> pinfold.gateway.v1.CloseComplaintRequest
-	5,  // 18: pinfold.gateway.v1.ModerationService.FindAccounts:output_type -> pinfold.gateway.v1.FindAccountsResponse
-	2,  // 19: pinfold.gateway.v1.ModerationService.GetModeration:output_type -> pinfold.gateway.v1.Moderation
-	2,  // 20: pinfold.gateway.v1.ModerationService.RestrictAccount:output_type -> pinfold.gateway.v1.Moderation
-	9,  // 21: pinfold.gateway.v1.ModerationService.FileComplaint:output_type -> pinfold.gateway.v1.FileComplaintResponse
-	12, // 22: pinfold.gateway.v1.ModerationService.ListComplaints:output_type -> pinfold.gateway.v1.ListComplaintsResponse
-	14, // 23: pinfold.gateway.v1.ModerationService.CloseComplaint:output_type -> pinfold.gateway.v1.CloseComplaintResponse
-	18, // [18:24] is the sub-list for method output_type
-	12, // [12:18] is the sub-list for method input_type
-	12, // [12:12] is the sub-list for extension type_name
-	12, // [12:12] is the sub-list for extension extendee
-	0,  // [0:12] is the sub-list for field type_name
+	2,  // 4: pinfold.gateway.v1.FindAccountsResponse.near:type_name -> pinfold.gateway.v1.Moderation
+	0,  // 5: pinfold.gateway.v1.RestrictAccountRequest.restriction:type_name -> pinfold.gateway.v1.Restriction
+	1,  // 6: pinfold.gateway.v1.FileComplaintRequest.kind:type_name -> pinfold.gateway.v1.ComplaintKind
+	15, // 7: pinfold.gateway.v1.FileComplaintRequest.card:type_name -> pinfold.card.v1.Shown
+	2,  // 8: pinfold.gateway.v1.Complaint.account:type_name -> pinfold.gateway.v1.Moderation
+	1,  // 9: pinfold.gateway.v1.Complaint.kind:type_name -> pinfold.gateway.v1.ComplaintKind
+	15, // 10: pinfold.gateway.v1.Complaint.card:type_name -> pinfold.card.v1.Shown
+	15, // 11: pinfold.gateway.v1.Complaint.stored_card:type_name -> pinfold.card.v1.Shown
+	10, // 12: pinfold.gateway.v1.ListComplaintsResponse.complaints:type_name -> pinfold.gateway.v1.Complaint
+	4,  // 13: pinfold.gateway.v1.ModerationService.FindAccounts:input_type -> pinfold.gateway.v1.FindAccountsRequest
+	6,  // 14: pinfold.gateway.v1.ModerationService.GetModeration:input_type -> pinfold.gateway.v1.GetModerationRequest
+	7,  // 15: pinfold.gateway.v1.ModerationService.RestrictAccount:input_type -> pinfold.gateway.v1.RestrictAccountRequest
+	8,  // 16: pinfold.gateway.v1.ModerationService.FileComplaint:input_type -> pinfold.gateway.v1.FileComplaintRequest
+	11, // 17: pinfold.gateway.v1.ModerationService.ListComplaints:input_type -> pinfold.gateway.v1.ListComplaintsRequest
+	13, // 18: pinfold.gateway.v1.ModerationService.CloseComplaint:input_type -> pinfold.gateway.v1.CloseComplaintRequest
+	5,  // 19: pinfold.gateway.v1.ModerationService.FindAccounts:output_type -> pinfold.gateway.v1.FindAccountsResponse
+	2,  // 20: pinfold.gateway.v1.ModerationService.GetModeration:output_type -> pinfold.gateway.v1.Moderation
+	2,  // 21: pinfold.gateway.v1.ModerationService.RestrictAccount:output_type -> pinfold.gateway.v1.Moderation
+	9,  // 22: pinfold.gateway.v1.ModerationService.FileComplaint:output_type -> pinfold.gateway.v1.FileComplaintResponse
+	12, // 23: pinfold.gateway.v1.ModerationService.ListComplaints:output_type -> pinfold.gateway.v1.ListComplaintsResponse
+	14, // 24: pinfold.gateway.v1.ModerationService.CloseComplaint:output_type -> pinfold.gateway.v1.CloseComplaintResponse
+	19, // [19:25] is the sub-list for method output_type
+	13, // [13:19] is the sub-list for method input_type
+	13, // [13:13] is the sub-list for extension type_name
+	13, // [13:13] is the sub-list for extension extendee
+	0,  // [0:13] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_moderation_proto_init() }

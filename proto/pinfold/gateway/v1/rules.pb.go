@@ -822,14 +822,15 @@ func (b0 ChangeRulesResponse_builder) Build() *ChangeRulesResponse {
 
 // RulesProblem is a value that cannot be used.
 type RulesProblem struct {
-	state            protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Field string                 `protobuf:"bytes,1,opt,name=field,proto3"`
-	xxx_hidden_Row   uint32                 `protobuf:"varint,2,opt,name=row,proto3"`
-	xxx_hidden_Code  string                 `protobuf:"bytes,3,opt,name=code,proto3"`
-	xxx_hidden_Min   uint32                 `protobuf:"varint,4,opt,name=min,proto3"`
-	xxx_hidden_Max   uint32                 `protobuf:"varint,5,opt,name=max,proto3"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Field   string                 `protobuf:"bytes,1,opt,name=field,proto3"`
+	xxx_hidden_Row     uint32                 `protobuf:"varint,2,opt,name=row,proto3"`
+	xxx_hidden_Code    string                 `protobuf:"bytes,3,opt,name=code,proto3"`
+	xxx_hidden_Min     uint32                 `protobuf:"varint,4,opt,name=min,proto3"`
+	xxx_hidden_Max     uint32                 `protobuf:"varint,5,opt,name=max,proto3"`
+	xxx_hidden_Choices []string               `protobuf:"bytes,6,rep,name=choices,proto3"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *RulesProblem) Reset() {
@@ -892,6 +893,13 @@ func (x *RulesProblem) GetMax() uint32 {
 	return 0
 }
 
+func (x *RulesProblem) GetChoices() []string {
+	if x != nil {
+		return x.xxx_hidden_Choices
+	}
+	return nil
+}
+
 func (x *RulesProblem) SetField(v string) {
 	x.xxx_hidden_Field = v
 }
@@ -912,6 +920,10 @@ func (x *RulesProblem) SetMax(v uint32) {
 	x.xxx_hidden_Max = v
 }
 
+func (x *RulesProblem) SetChoices(v []string) {
+	x.xxx_hidden_Choices = v
+}
+
 type RulesProblem_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -925,6 +937,8 @@ type RulesProblem_builder struct {
 	Min uint32
 	// The highest allowed value, length or count, if the code has one.
 	Max uint32
+	// The time zones of the cities that have the typed name, if there are several.
+	Choices []string
 }
 
 func (b0 RulesProblem_builder) Build() *RulesProblem {
@@ -936,6 +950,7 @@ func (b0 RulesProblem_builder) Build() *RulesProblem {
 	x.xxx_hidden_Code = b.Code
 	x.xxx_hidden_Min = b.Min
 	x.xxx_hidden_Max = b.Max
+	x.xxx_hidden_Choices = b.Choices
 	return m0
 }
 
@@ -1160,13 +1175,14 @@ const file_pinfold_gateway_v1_rules_proto_rawDesc = "" +
 	"\x13ChangeRulesResponse\x12<\n" +
 	"\bproblems\x18\x01 \x03(\v2 .pinfold.gateway.v1.RulesProblemR\bproblems\x12E\n" +
 	"\vdifferences\x18\x02 \x03(\v2#.pinfold.gateway.v1.RulesDifferenceR\vdifferences\x12H\n" +
-	"\fconsequences\x18\x03 \x03(\v2$.pinfold.gateway.v1.RulesConsequenceR\fconsequences\"n\n" +
+	"\fconsequences\x18\x03 \x03(\v2$.pinfold.gateway.v1.RulesConsequenceR\fconsequences\"\x88\x01\n" +
 	"\fRulesProblem\x12\x14\n" +
 	"\x05field\x18\x01 \x01(\tR\x05field\x12\x10\n" +
 	"\x03row\x18\x02 \x01(\rR\x03row\x12\x12\n" +
 	"\x04code\x18\x03 \x01(\tR\x04code\x12\x10\n" +
 	"\x03min\x18\x04 \x01(\rR\x03min\x12\x10\n" +
-	"\x03max\x18\x05 \x01(\rR\x03max\"U\n" +
+	"\x03max\x18\x05 \x01(\rR\x03max\x12\x18\n" +
+	"\achoices\x18\x06 \x03(\tR\achoices\"U\n" +
 	"\x0fRulesDifference\x12\x14\n" +
 	"\x05field\x18\x01 \x01(\tR\x05field\x12\x16\n" +
 	"\x06before\x18\x02 \x01(\tR\x06before\x12\x14\n" +

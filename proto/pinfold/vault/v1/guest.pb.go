@@ -33,6 +33,7 @@ type Guest struct {
 	xxx_hidden_Listed          *v1.Attendee           `protobuf:"bytes,7,opt,name=listed,proto3"`
 	xxx_hidden_Edited          *v1.Attendee           `protobuf:"bytes,8,opt,name=edited,proto3"`
 	xxx_hidden_CancelledByHand bool                   `protobuf:"varint,9,opt,name=cancelled_by_hand,json=cancelledByHand,proto3"`
+	xxx_hidden_Undo            *GuestUndo             `protobuf:"bytes,15,opt,name=undo,proto3"`
 	unknownFields              protoimpl.UnknownFields
 	sizeCache                  protoimpl.SizeCache
 }
@@ -129,6 +130,13 @@ func (x *Guest) GetCancelledByHand() bool {
 	return false
 }
 
+func (x *Guest) GetUndo() *GuestUndo {
+	if x != nil {
+		return x.xxx_hidden_Undo
+	}
+	return nil
+}
+
 func (x *Guest) SetLinks(v []*Link) {
 	x.xxx_hidden_Links = &v
 }
@@ -165,6 +173,10 @@ func (x *Guest) SetCancelledByHand(v bool) {
 	x.xxx_hidden_CancelledByHand = v
 }
 
+func (x *Guest) SetUndo(v *GuestUndo) {
+	x.xxx_hidden_Undo = v
+}
+
 func (x *Guest) HasListed() bool {
 	if x == nil {
 		return false
@@ -179,12 +191,23 @@ func (x *Guest) HasEdited() bool {
 	return x.xxx_hidden_Edited != nil
 }
 
+func (x *Guest) HasUndo() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Undo != nil
+}
+
 func (x *Guest) ClearListed() {
 	x.xxx_hidden_Listed = nil
 }
 
 func (x *Guest) ClearEdited() {
 	x.xxx_hidden_Edited = nil
+}
+
+func (x *Guest) ClearUndo() {
+	x.xxx_hidden_Undo = nil
 }
 
 type Guest_builder struct {
@@ -208,6 +231,8 @@ type Guest_builder struct {
 	Edited *v1.Attendee
 	// As in `pinfold.gateway.v1.DirectoryLink`.
 	CancelledByHand bool
+	// What an import has changed.
+	Undo *GuestUndo
 }
 
 func (b0 Guest_builder) Build() *Guest {
@@ -223,6 +248,497 @@ func (b0 Guest_builder) Build() *Guest {
 	x.xxx_hidden_Listed = b.Listed
 	x.xxx_hidden_Edited = b.Edited
 	x.xxx_hidden_CancelledByHand = b.CancelledByHand
+	x.xxx_hidden_Undo = b.Undo
+	return m0
+}
+
+// GuestUndo holds a guest's earlier values of what one import has changed. Unchanged values are absent.
+type GuestUndo struct {
+	state                  protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Started     int64                  `protobuf:"varint,1,opt,name=started,proto3"`
+	xxx_hidden_Created     bool                   `protobuf:"varint,2,opt,name=created,proto3"`
+	xxx_hidden_Details     *v1.Attendee           `protobuf:"bytes,3,opt,name=details,proto3"`
+	xxx_hidden_Imported    *v1.Attendee           `protobuf:"bytes,4,opt,name=imported,proto3"`
+	xxx_hidden_Confirmed   bool                   `protobuf:"varint,5,opt,name=confirmed,proto3"`
+	xxx_hidden_Cancelled   bool                   `protobuf:"varint,6,opt,name=cancelled,proto3,oneof"`
+	xxx_hidden_Withheld    bool                   `protobuf:"varint,7,opt,name=withheld,proto3,oneof"`
+	xxx_hidden_Doubtful    bool                   `protobuf:"varint,8,opt,name=doubtful,proto3,oneof"`
+	xxx_hidden_NewAddress  bool                   `protobuf:"varint,9,opt,name=new_address,json=newAddress,proto3,oneof"`
+	xxx_hidden_Membership  *v1.Membership         `protobuf:"bytes,10,opt,name=membership,proto3"`
+	xxx_hidden_Identities  uint32                 `protobuf:"varint,11,opt,name=identities,proto3,oneof"`
+	xxx_hidden_Aliases     []string               `protobuf:"bytes,12,rep,name=aliases,proto3"`
+	xxx_hidden_Replaced    []byte                 `protobuf:"bytes,13,opt,name=replaced,proto3"`
+	XXX_raceDetectHookData protoimpl.RaceDetectHookData
+	XXX_presence           [1]uint32
+	unknownFields          protoimpl.UnknownFields
+	sizeCache              protoimpl.SizeCache
+}
+
+func (x *GuestUndo) Reset() {
+	*x = GuestUndo{}
+	mi := &file_pinfold_vault_v1_guest_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GuestUndo) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GuestUndo) ProtoMessage() {}
+
+func (x *GuestUndo) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_vault_v1_guest_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *GuestUndo) GetStarted() int64 {
+	if x != nil {
+		return x.xxx_hidden_Started
+	}
+	return 0
+}
+
+func (x *GuestUndo) GetCreated() bool {
+	if x != nil {
+		return x.xxx_hidden_Created
+	}
+	return false
+}
+
+func (x *GuestUndo) GetDetails() *v1.Attendee {
+	if x != nil {
+		return x.xxx_hidden_Details
+	}
+	return nil
+}
+
+func (x *GuestUndo) GetImported() *v1.Attendee {
+	if x != nil {
+		return x.xxx_hidden_Imported
+	}
+	return nil
+}
+
+func (x *GuestUndo) GetConfirmed() bool {
+	if x != nil {
+		return x.xxx_hidden_Confirmed
+	}
+	return false
+}
+
+func (x *GuestUndo) GetCancelled() bool {
+	if x != nil {
+		return x.xxx_hidden_Cancelled
+	}
+	return false
+}
+
+func (x *GuestUndo) GetWithheld() bool {
+	if x != nil {
+		return x.xxx_hidden_Withheld
+	}
+	return false
+}
+
+func (x *GuestUndo) GetDoubtful() bool {
+	if x != nil {
+		return x.xxx_hidden_Doubtful
+	}
+	return false
+}
+
+func (x *GuestUndo) GetNewAddress() bool {
+	if x != nil {
+		return x.xxx_hidden_NewAddress
+	}
+	return false
+}
+
+func (x *GuestUndo) GetMembership() *v1.Membership {
+	if x != nil {
+		return x.xxx_hidden_Membership
+	}
+	return nil
+}
+
+func (x *GuestUndo) GetIdentities() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Identities
+	}
+	return 0
+}
+
+func (x *GuestUndo) GetAliases() []string {
+	if x != nil {
+		return x.xxx_hidden_Aliases
+	}
+	return nil
+}
+
+func (x *GuestUndo) GetReplaced() []byte {
+	if x != nil {
+		return x.xxx_hidden_Replaced
+	}
+	return nil
+}
+
+func (x *GuestUndo) SetStarted(v int64) {
+	x.xxx_hidden_Started = v
+}
+
+func (x *GuestUndo) SetCreated(v bool) {
+	x.xxx_hidden_Created = v
+}
+
+func (x *GuestUndo) SetDetails(v *v1.Attendee) {
+	x.xxx_hidden_Details = v
+}
+
+func (x *GuestUndo) SetImported(v *v1.Attendee) {
+	x.xxx_hidden_Imported = v
+}
+
+func (x *GuestUndo) SetConfirmed(v bool) {
+	x.xxx_hidden_Confirmed = v
+}
+
+func (x *GuestUndo) SetCancelled(v bool) {
+	x.xxx_hidden_Cancelled = v
+	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 5, 13)
+}
+
+func (x *GuestUndo) SetWithheld(v bool) {
+	x.xxx_hidden_Withheld = v
+	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 6, 13)
+}
+
+func (x *GuestUndo) SetDoubtful(v bool) {
+	x.xxx_hidden_Doubtful = v
+	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 7, 13)
+}
+
+func (x *GuestUndo) SetNewAddress(v bool) {
+	x.xxx_hidden_NewAddress = v
+	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 8, 13)
+}
+
+func (x *GuestUndo) SetMembership(v *v1.Membership) {
+	x.xxx_hidden_Membership = v
+}
+
+func (x *GuestUndo) SetIdentities(v uint32) {
+	x.xxx_hidden_Identities = v
+	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 10, 13)
+}
+
+func (x *GuestUndo) SetAliases(v []string) {
+	x.xxx_hidden_Aliases = v
+}
+
+func (x *GuestUndo) SetReplaced(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Replaced = v
+}
+
+func (x *GuestUndo) HasDetails() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Details != nil
+}
+
+func (x *GuestUndo) HasImported() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Imported != nil
+}
+
+func (x *GuestUndo) HasCancelled() bool {
+	if x == nil {
+		return false
+	}
+	return protoimpl.X.Present(&(x.XXX_presence[0]), 5)
+}
+
+func (x *GuestUndo) HasWithheld() bool {
+	if x == nil {
+		return false
+	}
+	return protoimpl.X.Present(&(x.XXX_presence[0]), 6)
+}
+
+func (x *GuestUndo) HasDoubtful() bool {
+	if x == nil {
+		return false
+	}
+	return protoimpl.X.Present(&(x.XXX_presence[0]), 7)
+}
+
+func (x *GuestUndo) HasNewAddress() bool {
+	if x == nil {
+		return false
+	}
+	return protoimpl.X.Present(&(x.XXX_presence[0]), 8)
+}
+
+func (x *GuestUndo) HasMembership() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Membership != nil
+}
+
+func (x *GuestUndo) HasIdentities() bool {
+	if x == nil {
+		return false
+	}
+	return protoimpl.X.Present(&(x.XXX_presence[0]), 10)
+}
+
+func (x *GuestUndo) ClearDetails() {
+	x.xxx_hidden_Details = nil
+}
+
+func (x *GuestUndo) ClearImported() {
+	x.xxx_hidden_Imported = nil
+}
+
+func (x *GuestUndo) ClearCancelled() {
+	protoimpl.X.ClearPresent(&(x.XXX_presence[0]), 5)
+	x.xxx_hidden_Cancelled = false
+}
+
+func (x *GuestUndo) ClearWithheld() {
+	protoimpl.X.ClearPresent(&(x.XXX_presence[0]), 6)
+	x.xxx_hidden_Withheld = false
+}
+
+func (x *GuestUndo) ClearDoubtful() {
+	protoimpl.X.ClearPresent(&(x.XXX_presence[0]), 7)
+	x.xxx_hidden_Doubtful = false
+}
+
+func (x *GuestUndo) ClearNewAddress() {
+	protoimpl.X.ClearPresent(&(x.XXX_presence[0]), 8)
+	x.xxx_hidden_NewAddress = false
+}
+
+func (x *GuestUndo) ClearMembership() {
+	x.xxx_hidden_Membership = nil
+}
+
+func (x *GuestUndo) ClearIdentities() {
+	protoimpl.X.ClearPresent(&(x.XXX_presence[0]), 10)
+	x.xxx_hidden_Identities = 0
+}
+
+type GuestUndo_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The `started` of the `ImportUndo`.
+	Started int64
+	// Whether the import has created the guest. No later field is then set.
+	Created bool
+	// The earlier details.
+	Details *v1.Attendee
+	// The details that replaced them.
+	Imported *v1.Attendee
+	// Whether the link could be mailed to the address in `details`.
+	Confirmed bool
+	// Whether the invitation was cancelled.
+	Cancelled *bool
+	// As in `Guest`.
+	Withheld *bool
+	// As in `Link`.
+	Doubtful *bool
+	// As in `Link`.
+	NewAddress *bool
+	// The place on the import's list. It is empty if the guest had none.
+	Membership *v1.Membership
+	// The number of identities in `Guest`.
+	Identities *uint32
+	// The identities by which imports did not recognise the invitation yet.
+	Aliases []string
+	// The hash of the code that the import has replaced, 16 bytes.
+	Replaced []byte
+}
+
+func (b0 GuestUndo_builder) Build() *GuestUndo {
+	m0 := &GuestUndo{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Started = b.Started
+	x.xxx_hidden_Created = b.Created
+	x.xxx_hidden_Details = b.Details
+	x.xxx_hidden_Imported = b.Imported
+	x.xxx_hidden_Confirmed = b.Confirmed
+	if b.Cancelled != nil {
+		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 5, 13)
+		x.xxx_hidden_Cancelled = *b.Cancelled
+	}
+	if b.Withheld != nil {
+		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 6, 13)
+		x.xxx_hidden_Withheld = *b.Withheld
+	}
+	if b.Doubtful != nil {
+		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 7, 13)
+		x.xxx_hidden_Doubtful = *b.Doubtful
+	}
+	if b.NewAddress != nil {
+		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 8, 13)
+		x.xxx_hidden_NewAddress = *b.NewAddress
+	}
+	x.xxx_hidden_Membership = b.Membership
+	if b.Identities != nil {
+		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 10, 13)
+		x.xxx_hidden_Identities = *b.Identities
+	}
+	x.xxx_hidden_Aliases = b.Aliases
+	x.xxx_hidden_Replaced = b.Replaced
+	return m0
+}
+
+// ImportUndo describes the latest import.
+type ImportUndo struct {
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Started int64                  `protobuf:"varint,1,opt,name=started,proto3"`
+	xxx_hidden_List    string                 `protobuf:"bytes,2,opt,name=list,proto3"`
+	xxx_hidden_Before  *v1.GuestList          `protobuf:"bytes,3,opt,name=before,proto3"`
+	xxx_hidden_Digest  []byte                 `protobuf:"bytes,4,opt,name=digest,proto3"`
+	xxx_hidden_Undoing bool                   `protobuf:"varint,5,opt,name=undoing,proto3"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *ImportUndo) Reset() {
+	*x = ImportUndo{}
+	mi := &file_pinfold_vault_v1_guest_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ImportUndo) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ImportUndo) ProtoMessage() {}
+
+func (x *ImportUndo) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_vault_v1_guest_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *ImportUndo) GetStarted() int64 {
+	if x != nil {
+		return x.xxx_hidden_Started
+	}
+	return 0
+}
+
+func (x *ImportUndo) GetList() string {
+	if x != nil {
+		return x.xxx_hidden_List
+	}
+	return ""
+}
+
+func (x *ImportUndo) GetBefore() *v1.GuestList {
+	if x != nil {
+		return x.xxx_hidden_Before
+	}
+	return nil
+}
+
+func (x *ImportUndo) GetDigest() []byte {
+	if x != nil {
+		return x.xxx_hidden_Digest
+	}
+	return nil
+}
+
+func (x *ImportUndo) GetUndoing() bool {
+	if x != nil {
+		return x.xxx_hidden_Undoing
+	}
+	return false
+}
+
+func (x *ImportUndo) SetStarted(v int64) {
+	x.xxx_hidden_Started = v
+}
+
+func (x *ImportUndo) SetList(v string) {
+	x.xxx_hidden_List = v
+}
+
+func (x *ImportUndo) SetBefore(v *v1.GuestList) {
+	x.xxx_hidden_Before = v
+}
+
+func (x *ImportUndo) SetDigest(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Digest = v
+}
+
+func (x *ImportUndo) SetUndoing(v bool) {
+	x.xxx_hidden_Undoing = v
+}
+
+func (x *ImportUndo) HasBefore() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Before != nil
+}
+
+func (x *ImportUndo) ClearBefore() {
+	x.xxx_hidden_Before = nil
+}
+
+type ImportUndo_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// When the import began, in milliseconds since the Unix epoch. It is greater than that of every earlier import.
+	Started int64
+	// The list's name. It is empty once the import can no longer be undone.
+	List string
+	// The list before the import. It is absent if the import has created the list.
+	Before *v1.GuestList
+	// A hash of the file and the options. An import with the same hash continues this one.
+	Digest []byte
+	// Whether an undo has begun.
+	Undoing bool
+}
+
+func (b0 ImportUndo_builder) Build() *ImportUndo {
+	m0 := &ImportUndo{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Started = b.Started
+	x.xxx_hidden_List = b.List
+	x.xxx_hidden_Before = b.Before
+	x.xxx_hidden_Digest = b.Digest
+	x.xxx_hidden_Undoing = b.Undoing
 	return m0
 }
 
@@ -245,7 +761,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_pinfold_vault_v1_guest_proto_msgTypes[1]
+	mi := &file_pinfold_vault_v1_guest_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -257,7 +773,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_vault_v1_guest_proto_msgTypes[1]
+	mi := &file_pinfold_vault_v1_guest_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -440,16 +956,17 @@ func (b0 Link_builder) Build() *Link {
 // GuestList is the encrypted content of the vault record `guestlist.<hash of the name>`. It is empty once the list is
 // deleted.
 type GuestList struct {
-	state              protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_List    *v1.GuestList          `protobuf:"bytes,1,opt,name=list,proto3"`
-	xxx_hidden_Creator string                 `protobuf:"bytes,2,opt,name=creator,proto3"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	state                   protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_List         *v1.GuestList          `protobuf:"bytes,1,opt,name=list,proto3"`
+	xxx_hidden_Creator      string                 `protobuf:"bytes,2,opt,name=creator,proto3"`
+	xxx_hidden_LatestImport *ImportUndo            `protobuf:"bytes,3,opt,name=latest_import,json=latestImport,proto3"`
+	unknownFields           protoimpl.UnknownFields
+	sizeCache               protoimpl.SizeCache
 }
 
 func (x *GuestList) Reset() {
 	*x = GuestList{}
-	mi := &file_pinfold_vault_v1_guest_proto_msgTypes[2]
+	mi := &file_pinfold_vault_v1_guest_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -461,7 +978,7 @@ func (x *GuestList) String() string {
 func (*GuestList) ProtoMessage() {}
 
 func (x *GuestList) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_vault_v1_guest_proto_msgTypes[2]
+	mi := &file_pinfold_vault_v1_guest_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -486,12 +1003,23 @@ func (x *GuestList) GetCreator() string {
 	return ""
 }
 
+func (x *GuestList) GetLatestImport() *ImportUndo {
+	if x != nil {
+		return x.xxx_hidden_LatestImport
+	}
+	return nil
+}
+
 func (x *GuestList) SetList(v *v1.GuestList) {
 	x.xxx_hidden_List = v
 }
 
 func (x *GuestList) SetCreator(v string) {
 	x.xxx_hidden_Creator = v
+}
+
+func (x *GuestList) SetLatestImport(v *ImportUndo) {
+	x.xxx_hidden_LatestImport = v
 }
 
 func (x *GuestList) HasList() bool {
@@ -501,8 +1029,19 @@ func (x *GuestList) HasList() bool {
 	return x.xxx_hidden_List != nil
 }
 
+func (x *GuestList) HasLatestImport() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_LatestImport != nil
+}
+
 func (x *GuestList) ClearList() {
 	x.xxx_hidden_List = nil
+}
+
+func (x *GuestList) ClearLatestImport() {
+	x.xxx_hidden_LatestImport = nil
 }
 
 type GuestList_builder struct {
@@ -512,6 +1051,8 @@ type GuestList_builder struct {
 	List *v1.GuestList
 	// As in `pinfold.gateway.v1.SaveListRequest`.
 	Creator string
+	// The latest import. This is the only field of the record `guestlist.import`, and is absent in the others.
+	LatestImport *ImportUndo
 }
 
 func (b0 GuestList_builder) Build() *GuestList {
@@ -520,6 +1061,7 @@ func (b0 GuestList_builder) Build() *GuestList {
 	_, _ = b, x
 	x.xxx_hidden_List = b.List
 	x.xxx_hidden_Creator = b.Creator
+	x.xxx_hidden_LatestImport = b.LatestImport
 	return m0
 }
 
@@ -539,7 +1081,7 @@ type Mailing struct {
 
 func (x *Mailing) Reset() {
 	*x = Mailing{}
-	mi := &file_pinfold_vault_v1_guest_proto_msgTypes[3]
+	mi := &file_pinfold_vault_v1_guest_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -551,7 +1093,7 @@ func (x *Mailing) String() string {
 func (*Mailing) ProtoMessage() {}
 
 func (x *Mailing) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_vault_v1_guest_proto_msgTypes[3]
+	mi := &file_pinfold_vault_v1_guest_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -705,7 +1247,7 @@ type Lease struct {
 
 func (x *Lease) Reset() {
 	*x = Lease{}
-	mi := &file_pinfold_vault_v1_guest_proto_msgTypes[4]
+	mi := &file_pinfold_vault_v1_guest_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -717,7 +1259,7 @@ func (x *Lease) String() string {
 func (*Lease) ProtoMessage() {}
 
 func (x *Lease) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_vault_v1_guest_proto_msgTypes[4]
+	mi := &file_pinfold_vault_v1_guest_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -778,7 +1320,7 @@ type Backup struct {
 
 func (x *Backup) Reset() {
 	*x = Backup{}
-	mi := &file_pinfold_vault_v1_guest_proto_msgTypes[5]
+	mi := &file_pinfold_vault_v1_guest_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -790,7 +1332,7 @@ func (x *Backup) String() string {
 func (*Backup) ProtoMessage() {}
 
 func (x *Backup) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_vault_v1_guest_proto_msgTypes[5]
+	mi := &file_pinfold_vault_v1_guest_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -831,7 +1373,7 @@ var File_pinfold_vault_v1_guest_proto protoreflect.FileDescriptor
 
 const file_pinfold_vault_v1_guest_proto_rawDesc = "" +
 	"\n" +
-	"\x1cpinfold/vault/v1/guest.proto\x12\x10pinfold.vault.v1\x1a\"pinfold/gateway/v1/directory.proto\x1a\x1epinfold/gateway/v1/guest.proto\x1a#pinfold/gateway/v1/invitation.proto\x1a\x1dpinfold/gateway/v1/list.proto\x1a\x1dpinfold/gateway/v1/mail.proto\"\xff\x02\n" +
+	"\x1cpinfold/vault/v1/guest.proto\x12\x10pinfold.vault.v1\x1a\"pinfold/gateway/v1/directory.proto\x1a\x1epinfold/gateway/v1/guest.proto\x1a#pinfold/gateway/v1/invitation.proto\x1a\x1dpinfold/gateway/v1/list.proto\x1a\x1dpinfold/gateway/v1/mail.proto\"\xb0\x03\n" +
 	"\x05Guest\x12,\n" +
 	"\x05links\x18\x01 \x03(\v2\x16.pinfold.vault.v1.LinkR\x05links\x124\n" +
 	"\x05lists\x18\x02 \x03(\v2\x1e.pinfold.gateway.v1.MembershipR\x05lists\x12\x1e\n" +
@@ -843,7 +1385,41 @@ const file_pinfold_vault_v1_guest_proto_rawDesc = "" +
 	"\vunconfirmed\x18\x06 \x01(\bR\vunconfirmed\x124\n" +
 	"\x06listed\x18\a \x01(\v2\x1c.pinfold.gateway.v1.AttendeeR\x06listed\x124\n" +
 	"\x06edited\x18\b \x01(\v2\x1c.pinfold.gateway.v1.AttendeeR\x06edited\x12*\n" +
-	"\x11cancelled_by_hand\x18\t \x01(\bR\x0fcancelledByHand\"\x99\x02\n" +
+	"\x11cancelled_by_hand\x18\t \x01(\bR\x0fcancelledByHand\x12/\n" +
+	"\x04undo\x18\x0f \x01(\v2\x1b.pinfold.vault.v1.GuestUndoR\x04undo\"\xbc\x04\n" +
+	"\tGuestUndo\x12\x18\n" +
+	"\astarted\x18\x01 \x01(\x03R\astarted\x12\x18\n" +
+	"\acreated\x18\x02 \x01(\bR\acreated\x126\n" +
+	"\adetails\x18\x03 \x01(\v2\x1c.pinfold.gateway.v1.AttendeeR\adetails\x128\n" +
+	"\bimported\x18\x04 \x01(\v2\x1c.pinfold.gateway.v1.AttendeeR\bimported\x12\x1c\n" +
+	"\tconfirmed\x18\x05 \x01(\bR\tconfirmed\x12!\n" +
+	"\tcancelled\x18\x06 \x01(\bH\x00R\tcancelled\x88\x01\x01\x12\x1f\n" +
+	"\bwithheld\x18\a \x01(\bH\x01R\bwithheld\x88\x01\x01\x12\x1f\n" +
+	"\bdoubtful\x18\b \x01(\bH\x02R\bdoubtful\x88\x01\x01\x12$\n" +
+	"\vnew_address\x18\t \x01(\bH\x03R\n" +
+	"newAddress\x88\x01\x01\x12>\n" +
+	"\n" +
+	"membership\x18\n" +
+	" \x01(\v2\x1e.pinfold.gateway.v1.MembershipR\n" +
+	"membership\x12#\n" +
+	"\n" +
+	"identities\x18\v \x01(\rH\x04R\n" +
+	"identities\x88\x01\x01\x12\x18\n" +
+	"\aaliases\x18\f \x03(\tR\aaliases\x12\x1a\n" +
+	"\breplaced\x18\r \x01(\fR\breplacedB\f\n" +
+	"\n" +
+	"_cancelledB\v\n" +
+	"\t_withheldB\v\n" +
+	"\t_doubtfulB\x0e\n" +
+	"\f_new_addressB\r\n" +
+	"\v_identities\"\xa3\x01\n" +
+	"\n" +
+	"ImportUndo\x12\x18\n" +
+	"\astarted\x18\x01 \x01(\x03R\astarted\x12\x12\n" +
+	"\x04list\x18\x02 \x01(\tR\x04list\x125\n" +
+	"\x06before\x18\x03 \x01(\v2\x1d.pinfold.gateway.v1.GuestListR\x06before\x12\x16\n" +
+	"\x06digest\x18\x04 \x01(\fR\x06digest\x12\x18\n" +
+	"\aundoing\x18\x05 \x01(\bR\aundoing\"\x99\x02\n" +
 	"\x04Link\x12\x12\n" +
 	"\x04hash\x18\x01 \x01(\fR\x04hash\x12\x12\n" +
 	"\x04code\x18\x02 \x01(\tR\x04code\x12\x18\n" +
@@ -856,10 +1432,11 @@ const file_pinfold_vault_v1_guest_proto_rawDesc = "" +
 	"\x04mail\x18\b \x01(\v2\x1e.pinfold.gateway.v1.MailRecordR\x04mail\x12\x16\n" +
 	"\x06mailed\x18\t \x01(\x03R\x06mailed\x12\x18\n" +
 	"\amailing\x18\n" +
-	" \x01(\x06R\amailing\"X\n" +
+	" \x01(\x06R\amailing\"\x9b\x01\n" +
 	"\tGuestList\x121\n" +
 	"\x04list\x18\x01 \x01(\v2\x1d.pinfold.gateway.v1.GuestListR\x04list\x12\x18\n" +
-	"\acreator\x18\x02 \x01(\tR\acreator\"\x87\x02\n" +
+	"\acreator\x18\x02 \x01(\tR\acreator\x12A\n" +
+	"\rlatest_import\x18\x03 \x01(\v2\x1c.pinfold.vault.v1.ImportUndoR\flatestImport\"\x87\x02\n" +
 	"\aMailing\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x06R\x02id\x12<\n" +
 	"\aoptions\x18\x02 \x01(\v2\".pinfold.gateway.v1.MailingOptionsR\aoptions\x12\x10\n" +
@@ -874,37 +1451,45 @@ const file_pinfold_vault_v1_guest_proto_rawDesc = "" +
 	"\x06Backup\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x03R\x04timeB(Z&pinfold/proto/pinfold/vault/v1;vaultv1b\x06proto3"
 
-var file_pinfold_vault_v1_guest_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
+var file_pinfold_vault_v1_guest_proto_msgTypes = make([]protoimpl.MessageInfo, 8)
 var file_pinfold_vault_v1_guest_proto_goTypes = []any{
 	(*Guest)(nil),             // 0: pinfold.vault.v1.Guest
-	(*Link)(nil),              // 1: pinfold.vault.v1.Link
-	(*GuestList)(nil),         // 2: pinfold.vault.v1.GuestList
-	(*Mailing)(nil),           // 3: pinfold.vault.v1.Mailing
-	(*Lease)(nil),             // 4: pinfold.vault.v1.Lease
-	(*Backup)(nil),            // 5: pinfold.vault.v1.Backup
-	(*v1.Membership)(nil),     // 6: pinfold.gateway.v1.Membership
-	(*v1.Attendee)(nil),       // 7: pinfold.gateway.v1.Attendee
-	(*v1.MailRecord)(nil),     // 8: pinfold.gateway.v1.MailRecord
-	(*v1.GuestList)(nil),      // 9: pinfold.gateway.v1.GuestList
-	(*v1.MailingOptions)(nil), // 10: pinfold.gateway.v1.MailingOptions
-	(v1.MailingState)(0),      // 11: pinfold.gateway.v1.MailingState
-	(*v1.Notice)(nil),         // 12: pinfold.gateway.v1.Notice
+	(*GuestUndo)(nil),         // 1: pinfold.vault.v1.GuestUndo
+	(*ImportUndo)(nil),        // 2: pinfold.vault.v1.ImportUndo
+	(*Link)(nil),              // 3: pinfold.vault.v1.Link
+	(*GuestList)(nil),         // 4: pinfold.vault.v1.GuestList
+	(*Mailing)(nil),           // 5: pinfold.vault.v1.Mailing
+	(*Lease)(nil),             // 6: pinfold.vault.v1.Lease
+	(*Backup)(nil),            // 7: pinfold.vault.v1.Backup
+	(*v1.Membership)(nil),     // 8: pinfold.gateway.v1.Membership
+	(*v1.Attendee)(nil),       // 9: pinfold.gateway.v1.Attendee
+	(*v1.GuestList)(nil),      // 10: pinfold.gateway.v1.GuestList
+	(*v1.MailRecord)(nil),     // 11: pinfold.gateway.v1.MailRecord
+	(*v1.MailingOptions)(nil), // 12: pinfold.gateway.v1.MailingOptions
+	(v1.MailingState)(0),      // 13: pinfold.gateway.v1.MailingState
+	(*v1.Notice)(nil),         // 14: pinfold.gateway.v1.Notice
 }
 var file_pinfold_vault_v1_guest_proto_depIdxs = []int32{
-	1,  // 0: pinfold.vault.v1.Guest.links:type_name -> pinfold.vault.v1.Link
-	6,  // 1: pinfold.vault.v1.Guest.lists:type_name -> pinfold.gateway.v1.Membership
-	7,  // 2: pinfold.vault.v1.Guest.listed:type_name -> pinfold.gateway.v1.Attendee
-	7,  // 3: pinfold.vault.v1.Guest.edited:type_name -> pinfold.gateway.v1.Attendee
-	8,  // 4: pinfold.vault.v1.Link.mail:type_name -> pinfold.gateway.v1.MailRecord
-	9,  // 5: pinfold.vault.v1.GuestList.list:type_name -> pinfold.gateway.v1.GuestList
-	10, // 6: pinfold.vault.v1.Mailing.options:type_name -> pinfold.gateway.v1.MailingOptions
-	11, // 7: pinfold.vault.v1.Mailing.state:type_name -> pinfold.gateway.v1.MailingState
-	12, // 8: pinfold.vault.v1.Mailing.problem:type_name -> pinfold.gateway.v1.Notice
-	9,  // [9:9] is the sub-list for method output_type
-	9,  // [9:9] is the sub-list for method input_type
-	9,  // [9:9] is the sub-list for extension type_name
-	9,  // [9:9] is the sub-list for extension extendee
-	0,  // [0:9] is the sub-list for field type_name
+	3,  // 0: pinfold.vault.v1.Guest.links:type_name -> pinfold.vault.v1.Link
+	8,  // 1: pinfold.vault.v1.Guest.lists:type_name -> pinfold.gateway.v1.Membership
+	9,  // 2: pinfold.vault.v1.Guest.listed:type_name -> pinfold.gateway.v1.Attendee
+	9,  // 3: pinfold.vault.v1.Guest.edited:type_name -> pinfold.gateway.v1.Attendee
+	1,  // 4: pinfold.vault.v1.Guest.undo:type_name -> pinfold.vault.v1.GuestUndo
+	9,  // 5: pinfold.vault.v1.GuestUndo.details:type_name -> pinfold.gateway.v1.Attendee
+	9,  // 6: pinfold.vault.v1.GuestUndo.imported:type_name -> pinfold.gateway.v1.Attendee
+	8,  // 7: pinfold.vault.v1.GuestUndo.membership:type_name -> pinfold.gateway.v1.Membership
+	10, // 8: pinfold.vault.v1.ImportUndo.before:type_name -> pinfold.gateway.v1.GuestList
+	11, // 9: pinfold.vault.v1.Link.mail:type_name -> pinfold.gateway.v1.MailRecord
+	10, // 10: pinfold.vault.v1.GuestList.list:type_name -> pinfold.gateway.v1.GuestList
+	2,  // 11: pinfold.vault.v1.GuestList.latest_import:type_name -> pinfold.vault.v1.ImportUndo
+	12, // 12: pinfold.vault.v1.Mailing.options:type_name -> pinfold.gateway.v1.MailingOptions
+	13, // 13: pinfold.vault.v1.Mailing.state:type_name -> pinfold.gateway.v1.MailingState
+	14, // 14: pinfold.vault.v1.Mailing.problem:type_name -> pinfold.gateway.v1.Notice
+	15, // [15:15] is the sub-list for method output_type
+	15, // [15:15] is the sub-list for method input_type
+	15, // [15:15] is the sub-list for extension type_name
+	15, // [15:15] is the sub-list for extension extendee
+	0,  // [0:15] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_vault_v1_guest_proto_init() }
@@ -912,13 +1497,14 @@ func file_pinfold_vault_v1_guest_proto_init() {
 	if File_pinfold_vault_v1_guest_proto != nil {
 		return
 	}
+	file_pinfold_vault_v1_guest_proto_msgTypes[1].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_vault_v1_guest_proto_rawDesc), len(file_pinfold_vault_v1_guest_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   6,
+			NumMessages:   8,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
