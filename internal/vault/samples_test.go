@@ -8,6 +8,7 @@ import (
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/actstore"
+	"pinfold/internal/vault/announcementstore"
 	"pinfold/internal/vault/badgestore"
 	"pinfold/internal/vault/cardstore"
 	"pinfold/internal/vault/codestore"
@@ -202,6 +203,14 @@ var samples = map[*vault.Kind]sample{
 		visible: func(v *vault.Vault) bool {
 			list, _ := gueststore.List(v, " PRIVATE  list")
 			return list.GetName() == private+"list"
+		},
+		encrypted: true, impersonal: true,
+	},
+	announcementstore.Kind: {
+		write: func(ctx context.Context, v *vault.Vault) error { return announce(ctx, v, 1) },
+		visible: func(v *vault.Vault) bool {
+			a, _ := announcementstore.Get(v, announcementID(1))
+			return a.Text == private+"announcement"
 		},
 		encrypted: true, impersonal: true,
 	},

@@ -65,6 +65,9 @@ const (
 
 	// GrantEnded records that a wearer's email address was removed, or may no longer be used for one purpose.
 	GrantEnded WithdrawalKind = "grant-ended"
+
+	// AnnouncementWithdrawn records that an organiser withdrew an announcement.
+	AnnouncementWithdrawn WithdrawalKind = "announcement-withdrawn"
 )
 
 // Withdrawal is a change that a restore must not undo, even if the backup is older than the change. The withdrawals list stores each one as
@@ -121,6 +124,9 @@ type Withdrawal struct {
 
 	// Grant is the permission that has ended. It is set only for GrantEnded.
 	Grant Grant `json:"grant,omitzero"`
+
+	// Announcement is the withdrawn announcement. It is set only for AnnouncementWithdrawn.
+	Announcement AnnouncementID `json:"announcement,omitzero"`
 }
 
 // maxLine bounds a line of a list of withdrawals, in bytes.
@@ -336,6 +342,8 @@ var withdrawalFields = map[WithdrawalKind]struct{ must, may []string }{
 	StaffEnded:    {must: []string{"staff"}},
 
 	GrantEnded: {must: []string{"grant"}},
+
+	AnnouncementWithdrawn: {must: []string{"announcement"}},
 }
 
 // check returns an error unless the withdrawal has the fields of its kind, and no others.
@@ -352,7 +360,7 @@ func (w Withdrawal) check() error {
 		"reason": w.Reason != 0, "session": w.Session != fact.SessionID{}, "after": w.After != 0,
 		"code": w.Code != ListedCode{}, "join": w.Join != Join{}, "invitation": w.Invitation != InvitationID{},
 		"badge": w.Badge != ListedBadge{}, "restriction": w.Restriction.To != "", "complaint": w.Complaint != ComplaintID{},
-		"staff": w.Staff != "", "grant": w.Grant != Grant{},
+		"staff": w.Staff != "", "grant": w.Grant != Grant{}, "announcement": w.Announcement != AnnouncementID{},
 	} {
 		switch must := slices.Contains(fields.must, name); {
 		case must && !has:

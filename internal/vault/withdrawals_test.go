@@ -192,7 +192,7 @@ func TestWithdrawalsRefused(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "withdrawals")
 	for line, rule := range map[string]string{
 		`x`:                                  "invalid withdrawal",
-		`{"at":1,"epoch":1,"kind":"gone"}`:   `kind "gone": want one of ["badge-assigned" "badge-disabled" "badge-removed" "blocked"`,
+		`{"at":1,"epoch":1,"kind":"gone"}`:   `kind "gone": want one of ["announcement-withdrawn" "badge-assigned" "badge-disabled" "badge-removed" "blocked"`,
 		`{"at":1,"epoch":1,"kind":"erased"}`: "erased: wearer: is required",
 		`{"at":1,"epoch":1,"kind":"erased","wearer":"x"}`:                                                                          `wearer "x": want 26`,
 		`{"at":1,"epoch":1,"kind":"ended","session":"01"}`:                                                                         `session "01": want 32`,

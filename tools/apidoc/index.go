@@ -37,7 +37,7 @@ var audiences = []audience{
 	{
 		title: "Organisers",
 		services: []string{
-			"Overview", "Staff", "Rules", "Branding", "Team", "Guest", "Import", "Directory", "Poster", "Mail", "AttendeeMail", "Result", "Report",
+			"Overview", "Staff", "Rules", "Branding", "Team", "Guest", "Import", "Directory", "Poster", "Announcement", "Mail", "AttendeeMail", "Result", "Report",
 		},
 		notes: `~BrandingService~ changes the event's look, and ~BrandService~ lets anyone read it.
 

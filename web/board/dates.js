@@ -73,6 +73,22 @@ export function formatTime(instant, style) {
 /** The day at the venue. @param {Instant} ms */
 export const formatDay = ms => formatOf("longDay").format(shifted(ms));
 
+/** Like formatDay, for text in one of the attendees' languages. @param {Instant} ms @param {string} language */
+export const formatDayIn = (ms, language) => new Date(shifted(ms)).toLocaleDateString(`${language}-u-ca-gregory-nu-latn`, { ...styles.longDay, timeZone: "UTC" });
+
+/** The time at the venue, as the value of a datetime-local input. @param {Instant} ms */
+export const localInput = ms => new Date(shifted(ms)).toISOString().slice(0, 16);
+
+/**
+ * The instant of such a value, or NaN if it is invalid. If the clocks repeat the time, it is the first. If they skip it, it moves forward with them.
+ * @param {string} value
+ */
+export async function instantOf(value) {
+	await loadZone();
+	const local = parseLocal(value.replace("T", " ")), [before, after] = [-dayMs, dayMs].map(away => local - offsetAt(local + away));
+	return shifted(before) !== local && shifted(after) === local ? after : before;
+}
+
 /** Converts the UTC times in a message from the gateway. @param {string} text */
 export const withEventTimes = text => text.replace(/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z/g, time => Date.parse(time) ? formatTime(Date.parse(time), "medium") : time);
 

@@ -44,6 +44,7 @@ const pages = {
 	mail: { stage: "invite", roles: ["organiser"], load: () => import("./pages/mail.js") },
 	print: { stage: "invite", roles: ["organiser"], load: () => import("./pages/print.js") },
 	desk: { stage: "during", roles: anyRole, load: () => import("./pages/desk.js") },
+	announcements: { stage: "during", roles: ["organiser"], load: () => import("./pages/announcements.js") },
 	moderation: { stage: "during", roles: ["support"], load: () => import("./pages/moderation.js") },
 	services: { stage: "during", roles: ["support", "audit", "direct"], load: () => import("./pages/services.js") },
 	results: { stage: "after", roles: ["support", "audit", "direct"], load: () => import("./pages/results.js") },

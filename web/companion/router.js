@@ -5,6 +5,7 @@ import { make } from "../lib/dom.js";
 import words from "../words/companion.js";
 import { hasCode, hasOffer } from "./model/address.js";
 import { keepLook } from "./model/look.js";
+import { announcementCard } from "./view/announcements.js";
 import { awards } from "./view/awards.js";
 import { celebrations } from "./view/celebrate.js";
 import { complaintNews } from "./view/complaint.js";
@@ -58,7 +59,7 @@ export function startRouter(visit, keepsakeHome) {
 		for (const page of view.pages ?? []) views[`${name}/${page.name}`] = page;
 	}
 	const links = Object.fromEntries(tabs.map(name => [name, make("a", { href: `#${name}` }, words.views[name])]));
-	const overlays = visit.finished ? [] : [notifications(visit), celebrations(visit), restrictionNews(visit), complaintNews(visit)];
+	const overlays = visit.finished ? [] : [notifications(visit), celebrations(visit), restrictionNews(visit), complaintNews(visit), announcementCard(visit)];
 	if (!visit.finished) keepLook(visit);
 	let current = route(visit, views), opened = new AbortController();
 

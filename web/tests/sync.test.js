@@ -1,11 +1,14 @@
 /** The update stream, and the store that it fills. */
 
+import { announcementsOf, dismissAll, unread } from "../companion/model/announcements.js";
 import { Store } from "../companion/model/store.js";
 import { Sync, allTopics } from "../companion/model/sync.js";
+import { Visit } from "../companion/model/visit.js";
 import { Refused } from "../lib/api.js";
 import { change } from "../lib/store.js";
 import { equal, test } from "./harness.js";
 import { a, advance, modelTest } from "./model.js";
+import { pin } from "./tab.js";
 
 const friend = (wearer, friendship, privateNote) => ({ wearer, friendship: String(friendship), privateNote });
 const chunk = (version, changed, rest) => ({ seq: "7", epoch: 1, versions: { friends: version }, friends: { changed, removed: [], ...rest } });
@@ -45,15 +48,38 @@ modelTest("silence is noticed within 10 seconds while the code is in use", async
 
 modelTest("an older gateway", async () => {
 	const requests = [], refusal = new Refused({ code: "invalid_argument" });
-	const eachRelease = ["true,true,true,true", "false,true,true,true", "false,true,true,false", "false,false,false,false"];
+	const eachRelease = ["true,true,true,true,true", "false,true,true,true,true", "false,false,true,true,true", "false,false,true,true,false", "false,false,false,false,false"];
 	a.app.watch = async function* (_, request) {
 		for (;;) { // an older gateway, which then restarts, and a request that every gateway refuses
 			const { topics, badgeRequests, resumeFriends } = request();
-			if (requests.push([topics.includes("scans"), topics.includes("design"), !!badgeRequests, !!resumeFriends].join()) !== 4) throw refusal;
+			if (requests.push([topics.includes("announcements"), topics.includes("scans"), topics.includes("design"), !!badgeRequests, !!resumeFriends].join()) !== 5) throw refusal;
 		}
 	};
 	equal([await new Sync(a.app, a.store, allTopics).run().catch(error => error === refusal), ...requests],
 		[true, ...eachRelease, ...eachRelease]);
+});
+
+modelTest("announcements, and those that are dismissed", async () => {
+	const one = n => ({ id: `a${n}`, dueMs: String(n) }), ids = list => list.map(({ id }) => id).join();
+	const apply = async changes => {
+		await follow([{ seq: "7", epoch: 1, versions: { announcements: "v" }, announcements: { changed: [], removed: [], ...changes } }]);
+		return [ids(announcementsOf(a.store)), ids(unread(a.store))];
+	};
+	equal(await apply({ replace: true, changed: [one(10), one(8)] }), ["a10,a8", "a10,a8"]);
+	dismissAll(a.store);
+	equal(await apply({ changed: [one(9)], removed: ["a8"] }), ["a10,a9", "a9"]);
+	equal(await apply({ replace: true }), ["", ""]); // a gateway that lags
+	equal(await apply({ changed: [one(10)] }), ["a10", ""]);
+
+	await a.store.update(() => {});
+	const stored = async () => {
+		const store = new Store(a.app, pin);
+		await store.load();
+		return ids(announcementsOf(store));
+	};
+	equal(await stored(), "a10");
+	await Visit.keepsake(pin);
+	equal(await stored(), "");
 });
 
 modelTest("without cards", async () => {

@@ -6,6 +6,7 @@ import { qrCode } from "../lib/qr.js";
 import { loadPublicURL, publicURL } from "../lib/site.js";
 import words from "../words/wall.js";
 import { Album } from "./album.js";
+import { showAnnouncement } from "./announcement.js";
 import { Graph } from "./graph.js";
 import { Layout } from "./layout.js";
 import { Panel, find } from "./panel.js";
@@ -19,6 +20,7 @@ import { Stage } from "./stage.js";
  * @typedef {{
  *	time: string, anew: boolean, people: Person[], gone: number[], friendships: Friendship[], ended: Friendship[], sparks: number,
  *	totals?: import("./panel.js").Totals | null, leaders: import("./panel.js").Place[], walkers?: { places: Change["leaders"] } | null,
+ *	announcement?: { text: string } | null,
  * }} Change a WatchWallResponse, as JSON has it
  */
 
@@ -107,6 +109,7 @@ class Wall {
 	/** @param {Change} change */
 	take(change) {
 		if (change.anew) [this.#coming, this.#leaders, this.#walkers] = [new Graph(), [], []]; // their numbers are others' now
+		if (change.anew || change.announcement) showAnnouncement(change.announcement?.text ?? "");
 		const graph = this.#coming ?? this.#graph;
 		this.#time = Number(change.time);
 		this.#told = performance.now();
@@ -146,8 +149,9 @@ class Wall {
 		}
 	}
 
-	/** Shows nobody's name, pin or team any more, until the wall is told anew. */
+	/** Shows no announcement and nobody's name, pin or team any more, until the wall is told anew. */
 	forget() {
+		showAnnouncement("");
 		for (const person of this.#graph.people) if (person) this.#graph.put({ ...person, name: "", organisation: "", design: undefined, team: "" });
 		this.#stage.refresh();
 		this.#unwritten = true;

@@ -174,6 +174,10 @@ var callable = map[string]string{
 	"gateway.v1.PosterService/GetPoster":      "ORGANISER",
 	"gateway.v1.PosterService/SetPoster":      "ORGANISER",
 
+	"gateway.v1.AnnouncementService/ListAnnouncements":    "ORGANISER",
+	"gateway.v1.AnnouncementService/PostAnnouncement":     "ORGANISER",
+	"gateway.v1.AnnouncementService/WithdrawAnnouncement": "ORGANISER",
+
 	"gateway.v1.MailService/GetMailSetup":     "ORGANISER",
 	"gateway.v1.MailService/SaveMailServer":   "ORGANISER",
 	"gateway.v1.MailService/SaveMailMessages": "ORGANISER",

@@ -199,6 +199,10 @@ var methods = map[string]cost{
 
 	"/pinfold.gateway.v1.MoveService/MoveAccount": open,
 
+	"/pinfold.gateway.v1.AnnouncementService/ListAnnouncements":    read,
+	"/pinfold.gateway.v1.AnnouncementService/PostAnnouncement":     act,
+	"/pinfold.gateway.v1.AnnouncementService/WithdrawAnnouncement": act,
+
 	"/pinfold.gateway.v1.PosterService/GetPoster": read,
 	"/pinfold.gateway.v1.PosterService/SetPoster": act,
 

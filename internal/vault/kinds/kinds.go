@@ -5,6 +5,7 @@ package kinds
 import (
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/actstore"
+	"pinfold/internal/vault/announcementstore"
 	"pinfold/internal/vault/badgestore"
 	"pinfold/internal/vault/cardstore"
 	"pinfold/internal/vault/codestore"
@@ -39,6 +40,7 @@ var All = []*vault.Kind{
 	gueststore.ListKind,
 	gueststore.MailingKind,
 	smtpstore.Kind,
+	announcementstore.Kind,
 	phonestore.Kind,
 	designstore.Kind,
 	emailstore.MailedKind,

@@ -13,6 +13,8 @@ import { serialize } from "./serialize.js";
  * @property {{ friends: api.Friend[], withoutCards?: boolean }} friends newest first
  * @property {{ requests: api.TapRequest[] }} requests oldest first
  * @property {api.ListScansResponse} scans
+ * @property {{ announcements: api.Announcement[] }} announcements newest first
+ * @property {{ ids: string[] }} readAnnouncements those that the wearer has dismissed
  * @property {api.MyCard} card
  * @property {api.MyDesign} design
  * @property {api.AccountState} account
@@ -39,6 +41,7 @@ const keys = {
 	face: ["WatchFace"], awards: ["GetAwards"], days: ["ListDays"], friends: ["ListFriends"], requests: ["requests"], card: ["GetMyCard"],
 	account: ["account"], games: ["GetGames"], position: ["position"], met: ["met"], reviewed: ["reviewed pins"], dismissed: ["dismissed suggestions"],
 	design: ["GetDesign"], scans: ["ListScans"], layout: ["friends layout"], standing: ["GetStanding"], stepsStanding: ["GetStepsStanding"],
+	announcements: ["announcements"], readAnnouncements: ["read announcements"],
 	MEDAL_BRONZE: ["GetCertificate", "MEDAL_BRONZE"], MEDAL_SILVER: ["GetCertificate", "MEDAL_SILVER"], MEDAL_GOLD: ["GetCertificate", "MEDAL_GOLD"],
 };
 const names = /** @type {(keyof Parts)[]} */ (Object.keys(keys));
@@ -104,6 +107,12 @@ export class Store extends EventTarget {
 		await (document.hidden ? this.load() : change(() => {})); // a hidden tab has no stream, and one that was just shown is still loading
 		apply(this.state);
 		await this.#save();
+	}
+
+	/** Deletes the stored announcements. They may name people, and a keepsake does not show them. */
+	async deleteAnnouncements() {
+		const place = this.#place("announcements");
+		await change(async c => { if (await c.get(place)) c.delete(place); });
 	}
 
 	/** Applies a confirmed action before the stream reports it. The list then has no version. @param {api.Friend[]} friends */

@@ -2,6 +2,7 @@
 
 import { Refused } from "../../lib/api.js";
 import { refreshBrand } from "../../lib/brand.js";
+import { mergeAnnouncements } from "./announcements.js";
 
 /**
  * @import { Friend, FriendChanges, RequestChanges, Update } from "../../lib/messages.js"
@@ -11,7 +12,10 @@ import { refreshBrand } from "../../lib/brand.js";
 
 /** The topics that an update contains in full. */
 const wholeTopics = /** @type {const} */ (["face", "awards", "days", "card", "design", "account", "games", "scans"]);
-export const allTopics = /** @type {const} */ ([...wholeTopics, "friends", "requests", "brand"]);
+export const allTopics = /** @type {const} */ ([...wholeTopics, "friends", "requests", "announcements", "brand"]);
+/** How many releases older than this page a gateway must be to lack a topic. @type {Partial<Record<Topic, number>>} */
+const lackedFrom = { announcements: 1, scans: 2, design: 4 };
+const oldestGateway = 4;
 
 /** For how long a new stream sends a heartbeat every 4 seconds. */
 const fastHeartbeatSeconds = 300;
@@ -90,7 +94,7 @@ export class Sync {
 			try {
 				return await this.#follow(signal, applied);
 			} catch (error) {
-				if (this.#fallback.now === 3 || !(error instanceof Refused && error.code === "invalid_argument")) throw error;
+				if (this.#fallback.now === oldestGateway || !(error instanceof Refused && error.code === "invalid_argument")) throw error;
 				this.#fallback.next = this.#fallback.now + 1;
 			}
 		}
@@ -122,15 +126,15 @@ export class Sync {
 	/** Returns the request for a new stream. */
 	#begin() {
 		const { state } = this.#store, position = this.#attempts++ < attemptsWithMinSeq ? state.position : undefined;
-		const older = this.#fallback.next, topics = this.#topics.filter(topic => (older < 1 || topic !== "scans") && (older < 3 || topic !== "design"));
+		const older = this.#fallback.next, topics = this.#topics.filter(topic => older < (lackedFrom[topic] ?? Infinity));
 		this.#fallback = { next: 0, now: older };
 		const versions = topics.map(topic => [topic, topic === "brand" ? this.#brandVersion : state[topic]?.topicVersion]).filter(([, version]) => version);
 		this.#chunks = { friends: [], requests: [] };
 		this.#fastUntilMs = Date.now() + 1000 * fastHeartbeatSeconds;
 		return {
 			topics, versions: Object.fromEntries(versions), minSeq: position?.seq, epoch: position?.epoch, fastHeartbeatSeconds,
-			...older < 2 && { resumeFriends: true },
-			...older < 3 && topics.includes("requests") && { badgeRequests: true },
+			...older < 3 && { resumeFriends: true },
+			...older < 4 && topics.includes("requests") && { badgeRequests: true },
 		};
 	}
 
@@ -149,6 +153,9 @@ export class Sync {
 		if (requests && !requests.more) {
 			const merged = merge(state.requests?.requests ?? [], this.#chunks.requests.splice(0));
 			parts.requests = { requests: merged.sort((a, b) => Number(a.seq) - Number(b.seq)), topicVersion: versions.requests };
+		}
+		if (update.announcements) {
+			parts.announcements = { announcements: mergeAnnouncements(state.announcements?.announcements ?? [], update.announcements), topicVersion: versions.announcements };
 		}
 		if (update.brand) void refreshBrand().then(loaded => { this.#brandVersion = loaded ? versions.brand : ""; });
 		this.#store.set(parts);

@@ -70,6 +70,7 @@ export class Visit {
 		const visit = await Visit.of(pin);
 		visit.finished = true;
 		for (const app of [visit.app, visit.#phoneApp]) app.disconnect();
+		await visit.store.deleteAnnouncements().catch(console.warn); // a full disk must not hide the contacts
 		return visit;
 	}
 

@@ -12,6 +12,7 @@ import { setMailLanguage } from "../model/email.js";
 import { deleteKeepsakesOf } from "../model/keepsakes.js";
 import { unsavedRequests } from "../model/savedscans.js";
 import { actName, deviceList, needsAttention, recovery, refusableActs } from "./account.js";
+import { announcementsPage } from "./announcements.js";
 import { myBadges } from "./badges.js";
 import { cardEditor } from "./card.js";
 import { unsentComplaints } from "./complaint.js";
@@ -134,7 +135,7 @@ export function me(visit) {
 	const badge = subpage(visit, "badge", badgeWords.badge.title, [badges.element], badges.render);
 	const email = subpage(visit, "email", emailWords.mail.heading, [address.element], address.render);
 	const keep = subpage(visit, "recovery", words.keepAccess, [link.element], link.render);
-	const others = [badge, email, keep, devices, peoplePage(visit), dataPage(visit)];
+	const others = [announcementsPage(visit), badge, email, keep, devices, peoplePage(visit), dataPage(visit)];
 	card.link.prepend(worn.element);
 
 	const language = languageChoice({ save: tag => setMailLanguage(visit, tag), hasUnsavedCard: card.isUnsaved });

@@ -34,13 +34,14 @@ type API struct {
 	rules    *rulesform.Handler
 	mailings *mailings.Handler
 	wall     *live.Handler
+	announce *live.Announcer
 }
 
 // New returns an API.
 func New(o Options) *API {
 	return &API{
 		Guests: guests.New(o.App), event: event.New(o.Options), rules: &rulesform.Handler{App: o.App, ZoneName: o.ZoneName},
-		mailings: mailings.New(o.App), wall: live.New(o.App),
+		mailings: mailings.New(o.App), wall: live.New(o.App), announce: &live.Announcer{App: o.App},
 	}
 }
 
@@ -58,6 +59,7 @@ func (h *API) Register(s grpc.ServiceRegistrar) {
 	gatewayv1.RegisterImportServiceServer(s, h.Guests)
 	gatewayv1.RegisterDirectoryServiceServer(s, h.Guests)
 	gatewayv1.RegisterMailServiceServer(s, h.mailings)
+	gatewayv1.RegisterAnnouncementServiceServer(s, h.announce)
 	gatewayv1.RegisterWallServiceServer(s, h.wall)
 }
 

@@ -40,6 +40,7 @@ var readers = [...]struct {
 	{watch.Account, (*reading).account},
 	{watch.Games, (*reading).games},
 	{watch.Brand, (*reading).brand},
+	{watch.Announcements, (*reading).announcements},
 	{watch.Friends | watch.Requests | watch.Scans, (*reading).people},
 }
 

@@ -12,6 +12,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -52,6 +54,7 @@ const (
 var topicsByName = map[string]watch.Topics{
 	"face": watch.Face, "awards": watch.Awards, "days": watch.Days, "friends": watch.Friends, "requests": watch.Requests,
 	"card": watch.Card, "design": watch.Design, "account": watch.Account, "games": watch.Games, "brand": watch.Brand, "scans": watch.Scans,
+	"announcements": watch.Announcements,
 }
 
 // Options holds the dependencies of a Handler.
@@ -71,6 +74,7 @@ type Handler struct {
 	slots            []chan struct{} // by reader; each holds one token per running read
 	urgent, catchUps *idle.Queue
 	brandVersion     brandVersion
+	announced        atomic.Pointer[announced] // nil while the vault is unavailable
 	profilesRead     prometheus.Counter
 }
 
@@ -89,8 +93,11 @@ func New(o Options) *Handler {
 // Metrics returns the collector for the streams' reads.
 func (h *Handler) Metrics() []prometheus.Collector { return []prometheus.Collector{h.profilesRead} }
 
-// Run wakes streams when the branding changes or the vault recovers, until the context ends.
+// Run wakes streams when the branding or the announcements change or the vault recovers, until the context ends.
 func (h *Handler) Run(ctx context.Context) error {
+	var announcing sync.WaitGroup
+	defer announcing.Wait()
+	announcing.Go(func() { h.runAnnouncements(ctx) })
 	last := &brand.Event{}
 	for retry.Sleep(ctx, checkInterval) {
 		if event := h.Brand.Event(); event != last {
@@ -185,7 +192,8 @@ func (h *Handler) resumeSeq(ctx context.Context, req *gatewayv1.WatchUpdatesRequ
 func parseTopics(names []string) (topics watch.Topics, err error) {
 	all := slices.Sorted(maps.Keys(topicsByName))
 	if len(names) == 0 {
-		names = slices.DeleteFunc(slices.Clone(all), func(name string) bool { return name == "scans" }) // released apps do not expect it
+		// Released apps do not expect the newer topics.
+		names = slices.DeleteFunc(slices.Clone(all), func(name string) bool { return name == "scans" || name == "announcements" })
 	}
 	for _, name := range names {
 		topic, known := topicsByName[name]

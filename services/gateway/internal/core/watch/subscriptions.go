@@ -24,6 +24,7 @@ const (
 	Brand
 	Design
 	Scans
+	Announcements
 	Session
 	// BadgePhone carries no data. It is due until the session's pin is recorded as the one that receives badge requests.
 	BadgePhone

@@ -1,4 +1,4 @@
-// Package live streams the wall, the live display of friendships at the venue.
+// Package live serves what the organiser shows during the event: announcements, and the wall, the live display of friendships.
 package live
 
 import (
@@ -27,6 +27,7 @@ import (
 	"pinfold/internal/social/wall"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/announcementstore"
 	"pinfold/internal/vault/cardstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	stepsv1 "pinfold/proto/pinfold/steps/v1"
@@ -69,6 +70,8 @@ type Handler struct {
 // frame is what changed on the wall within frameEvery.
 type frame struct {
 	wall.Change
+	announcement string // the text that the wall shows after this frame
+
 	ready chan struct{} // closed when next is set, for good
 	next  *frame        // nil = that was the last one
 }
@@ -108,10 +111,12 @@ func (h *Handler) WatchWall(_ *gatewayv1.WatchWallRequest, stream grpc.ServerStr
 		return err
 	}
 	var viewing wall.Viewing
+	var announcement string
 	for change, at := from.Change, from.at; ; {
-		if err := tell(stream, viewing.Messages(change)); err != nil {
+		if err := tell(stream, withAnnouncement(viewing.Messages(change), announcement, at.announcement)); err != nil {
 			return err
 		}
+		announcement = at.announcement
 		select {
 		case <-at.ready:
 		case <-pollEnd:
@@ -260,6 +265,7 @@ type showing struct {
 	cards  map[fact.WearerID]uint64 // the revisions that the wall goes by
 	newest uint64                   // of all cards that were looked at; 0 = they are to be looked at again
 	event  *brand.Event             // from which the cards' teams were derived
+	feed   announcementstore.Feed
 	last   *frame
 }
 
@@ -369,8 +375,10 @@ func (s *showing) frame() bool {
 		return true
 	}
 	s.wall.Pass(s.Now())
-	if change, news := s.wall.Next(); news {
+	announcement := s.announcement()
+	if change, news := s.wall.Next(); news || announcement != s.last.announcement {
 		next := newFrame(change)
+		next.announcement = announcement
 		s.last.next = next
 		close(s.last.ready)
 		s.last = next
