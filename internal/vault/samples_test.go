@@ -110,6 +110,13 @@ var samples = map[*vault.Kind]sample{
 		},
 		encrypted: true,
 	},
+	emailstore.RecipientKind: {
+		write: func(ctx context.Context, v *vault.Vault) error {
+			return emailstore.RecordAnnounced(ctx, v, emailstore.RecipientID{1}, "a", 7, false)
+		},
+		visible:    func(v *vault.Vault) bool { return emailstore.Recipient(v, emailstore.RecipientID{1}).GetMailing() == 7 },
+		impersonal: true,
+	},
 	emailstore.MailedKind: {
 		write: func(ctx context.Context, v *vault.Vault) error {
 			return emailstore.UpdateMailed(ctx, v, wearer(1), func(m *vaultv1.Mailed) { m.SetRejected([]byte(private + "mailbox")) })

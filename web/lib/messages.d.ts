@@ -9,6 +9,9 @@ export interface Methods {
 	"AccountService/GetAccount": { request: DeepPartial<GetAccountRequest>, response: GetAccountResponse };
 	"AccountService/InspectCode": { request: DeepPartial<InspectCodeRequest>, response: InspectCodeResponse };
 	"AccountService/Redeem": { request: DeepPartial<RedeemRequest>, response: Session };
+	"AnnouncementService/ListAnnouncements": { request: DeepPartial<ListAnnouncementsRequest>, response: ListAnnouncementsResponse };
+	"AnnouncementService/PostAnnouncement": { request: DeepPartial<PostAnnouncementRequest>, response: PostAnnouncementResponse };
+	"AnnouncementService/WithdrawAnnouncement": { request: DeepPartial<WithdrawAnnouncementRequest>, response: WithdrawAnnouncementResponse };
 	"AttendeeMailService/GetAttendeeMail": { request: DeepPartial<GetAttendeeMailRequest>, response: AttendeeMail };
 	"AttendeeMailService/ResumeAttendeeMail": { request: DeepPartial<ResumeAttendeeMailRequest>, response: AttendeeMail };
 	"AuditService/Export": { request: DeepPartial<ExportRequest>, response: ExportResponse };
@@ -98,6 +101,7 @@ export interface Methods {
 	"MailService/CountRecipients": { request: DeepPartial<CountRecipientsRequest>, response: CountRecipientsResponse };
 	"MailService/GetMailSetup": { request: DeepPartial<GetMailSetupRequest>, response: MailSetup };
 	"MailService/GetMailing": { request: DeepPartial<GetMailingRequest>, response: Mailing };
+	"MailService/MailAnnouncement": { request: DeepPartial<MailAnnouncementRequest>, response: MailingPlan };
 	"MailService/PauseMailing": { request: DeepPartial<PauseMailingRequest>, response: Mailing };
 	"MailService/PreviewMail": { request: DeepPartial<PreviewMailRequest>, response: MailPreview };
 	"MailService/ResumeMailing": { request: DeepPartial<ResumeMailingRequest>, response: MailingPlan };
@@ -312,6 +316,20 @@ export interface AlbumTeam {
 	name: string;
 	friends: number;
 	own: boolean;
+}
+
+export interface Announcement {
+	id: string;
+	text: string;
+	dueMs: string;
+	onWall: boolean;
+	pending: boolean;
+}
+
+export interface AnnouncementChanges {
+	replace: boolean;
+	changed: Announcement[];
+	removed: string[];
 }
 
 export interface Answer {
@@ -1505,6 +1523,13 @@ export interface ListActsResponse {
 	acts: Act[];
 }
 
+export interface ListAnnouncementsRequest {
+}
+
+export interface ListAnnouncementsResponse {
+	announcements: Announcement[];
+}
+
 export interface ListBadgeHoldersRequest {
 	pageSize: number;
 	pageToken: string;
@@ -1677,6 +1702,14 @@ export interface ListTapRequestsResponse {
 	nextPageToken: string;
 }
 
+export interface MailAnnouncementRequest {
+	announcement: string;
+	selection?: GuestSelection;
+	language: string;
+	retryRejected: boolean;
+	dryRun: boolean;
+}
+
 export interface MailMessage {
 	round: number;
 	text: string;
@@ -1738,6 +1771,7 @@ export interface MailSetup {
 	messages?: MailMessages;
 	messagesVersion: string;
 	defaults: MailMessages[];
+	announcementProblem?: Notice;
 }
 
 export interface MailSpan {
@@ -1766,6 +1800,7 @@ export interface Mailing {
 	rejected: number;
 	remaining: number;
 	problem?: Notice;
+	announcement: string;
 }
 
 export interface MailingOptions {
@@ -1783,6 +1818,7 @@ export interface MailingPlan {
 	subject: string;
 	text: string;
 	html: string;
+	preview?: MailPreview;
 }
 
 export type MailingState =
@@ -1938,6 +1974,17 @@ export interface PinArtwork {
 	name: string;
 	background: string;
 	picture: string;
+}
+
+export interface PostAnnouncementRequest {
+	id: string;
+	text: string;
+	dueMs: string;
+	onWall: boolean;
+}
+
+export interface PostAnnouncementResponse {
+	announcement?: Announcement;
 }
 
 export interface Poster {
@@ -2681,6 +2728,7 @@ export interface Update {
 	brand?: BrandChange;
 	design?: MyDesign;
 	scans?: ListScansResponse;
+	announcements?: AnnouncementChanges;
 }
 
 export interface UpdateInvitationsRequest {
@@ -2696,6 +2744,10 @@ export interface UsedColumn {
 	header: string;
 	field: string;
 	values: ColumnValue[];
+}
+
+export interface WallAnnouncement {
+	text: string;
 }
 
 export interface WallFriendship {
@@ -2762,6 +2814,7 @@ export interface WatchWallResponse {
 	totals?: WallTotals;
 	leaders: WallPlace[];
 	walkers?: WallWalkers;
+	announcement?: WallAnnouncement;
 }
 
 export interface WearerNames {
@@ -2769,6 +2822,13 @@ export interface WearerNames {
 	publicName: string;
 	invitationName: string;
 	erased: boolean;
+}
+
+export interface WithdrawAnnouncementRequest {
+	id: string;
+}
+
+export interface WithdrawAnnouncementResponse {
 }
 
 export type Ending =

@@ -9,11 +9,27 @@ declare module "*/words/languages.js" {
 	export default languages;
 }
 
+declare module "*/words/all/announcements.js" {
+	const words: Record<string, {
+		"more": Template<"n">;
+		"saveContacts": Template<"date">;
+	} & Phrases<"none" | "sender" | "title">>;
+	export default words;
+}
+
 declare module "*/words/all/poster.js" {
 	const words: Record<string, {
 		"steps": [string, string, string];
 		"typed": Template<"code" | "host">;
 	} & Phrases<"call" | "noCode" | "qr">>;
+	export default words;
+}
+
+declare module "*/words/announcements.js" {
+	const words: {
+		"more": Template<"n">;
+		"saveContacts": Template<"date">;
+	} & Phrases<"none" | "sender" | "title">;
 	export default words;
 }
 
@@ -41,6 +57,20 @@ declare module "*/words/badge.js" {
 	export default words;
 }
 
+declare module "*/words/board/announcements.js" {
+	const words: {
+		"length": Template<"length" | "max">;
+		"problems": {
+			"too_long": Template<"limit">;
+			"too_many": Template<"limit">;
+			"too_many_lines": Template<"limit">;
+		} & Phrases<"character" | "empty" | "past" | "too_late">;
+		"readyMeans": Template<"day">;
+		"scheduled": Template<"time">;
+	} & Phrases<"again" | "finished" | "language" | "later" | "listTitle" | "mail" | "noTime" | "none" | "onWall" | "pending" | "post" | "posted" | "readyTitle" | "schedule" | "shown" | "text" | "time" | "useReady" | "wall" | "withdraw" | "withdrawn">;
+	export default words;
+}
+
 declare module "*/words/board/attendee-mail.js" {
 	const words: {
 		"chosen": Template<"n">;
@@ -54,7 +84,7 @@ declare module "*/words/board/attendee-mail.js" {
 
 declare module "*/words/board/console.js" {
 	const words: {
-		"pages": Phrases<"desk" | "guests" | "look" | "mail" | "moderation" | "overview" | "poster" | "print" | "results" | "rules" | "services" | "staff">;
+		"pages": Phrases<"announcements" | "desk" | "guests" | "look" | "mail" | "moderation" | "overview" | "poster" | "print" | "results" | "rules" | "services" | "staff">;
 		"stages": Phrases<"after" | "during" | "invite" | "setUp">;
 		"theirChange": Template<"field">;
 		"theirRemoval": Template<"field">;
@@ -281,14 +311,22 @@ declare module "*/words/board/look.js" {
 
 declare module "*/words/board/mail.js" {
 	const words: {
+		"announcement": {
+			"list": Template<"name">;
+			"waiting": Template<"n">;
+		} & Phrases<"busy" | "everyone" | "joined" | "noneWaiting" | "notJoined" | "selected" | "send" | "title" | "to" | "toHint" | "which">;
 		"confirm": {
 			"about": Template<"time">;
 			"more": Template<"n">;
-			"nobodyWhy": Phrases<"invitation" | "reminder">;
+			"nobodyWhy": Phrases<"announcement" | "invitation" | "reminder">;
 			"summary": Template<"n" | "time">;
-			"title": Phrases<"invitation" | "reminder" | "resume">;
-		} & Phrases<"background" | "nobody" | "recipients" | "resume" | "send" | "underAMinute">;
+			"title": Phrases<"announcement" | "invitation" | "reminder" | "resume">;
+		} & Phrases<"background" | "final" | "nobody" | "recipients" | "resume" | "send" | "underAMinute">;
 		"counted": {
+			"announcement_held": Template<"n">;
+			"announcement_no_address": Template<"n">;
+			"announcement_rejected": Template<"n">;
+			"announcement_unsubscribed": Template<"n">;
 			"guests_rejected": Template<"n">;
 			"guests_to_confirm": Template<"n">;
 			"guests_without_address": Template<"n">;
@@ -298,27 +336,36 @@ declare module "*/words/board/mail.js" {
 			"mail_refused": Template<"n">;
 			"mailed_recently": Template<"n">;
 		};
-		"failures": Phrases<"mail_certificate" | "mail_connection" | "mail_greeting" | "mail_login" | "mail_password_disabled" | "mail_policy" | "mail_private" | "mail_quota" | "mail_recipient" | "mail_refused" | "mail_sender" | "mail_stalled" | "mail_unavailable" | "mail_waiting">;
+		"failures": Phrases<"mail_certificate" | "mail_connection" | "mail_deferred" | "mail_failed" | "mail_flags_invalid" | "mail_greeting" | "mail_login" | "mail_message" | "mail_password_disabled" | "mail_policy" | "mail_private" | "mail_quota" | "mail_recipient" | "mail_refused" | "mail_sender" | "mail_stalled" | "mail_unavailable" | "mail_unconfirmed" | "mail_waiting">;
+		"invalid": {
+			"link_in_subject": Template<"found">;
+			"personal_link": Template<"found">;
+			"unknown_placeholder": Template<"found">;
+			"unmatched_brace": Template<"found">;
+		} & Phrases<"email_address" | "no_password" | "no_sender" | "no_subject" | "no_text" | "no_user" | "one_line" | "server_name" | "too_long">;
 		"messages": {
 			"invitation": Phrases<"name" | "subject" | "text">;
-			"placeholders": Phrases<"event" | "link" | "name" | "organisation" | "ticket">;
+			"losesText": Template<"name">;
+			"placeholders": Phrases<"dates" | "event" | "link" | "name" | "organisation" | "ticket">;
 			"reminder": Phrases<"name" | "subject" | "text">;
-		} & Phrases<"language" | "languageHint" | "preview" | "previewHint" | "previewInvalid" | "sampleQR" | "save" | "title" | "useDefault" | "which" | "whileSending">;
-		"notices": Phrases<"event_closed" | "local_links" | "mail_not_configured" | "mail_restored" | "mail_saver_revoked" | "mail_test_domain" | "no_public_url">;
+		} & Phrases<"language" | "languageHint" | "placeholderList" | "preview" | "previewHint" | "previewInvalid" | "sampleQR" | "save" | "title" | "useDefault" | "which" | "whileSending">;
+		"notices": Phrases<"announcement_has_link" | "announcement_pending" | "announcement_withdrawn" | "event_closed" | "event_finished" | "local_links" | "mail_not_configured" | "mail_restored" | "mail_saver_revoked" | "mail_test_domain" | "no_public_url">;
 		"sending": {
 			"failed": Template<"n">;
 			"left": Template<"time">;
 			"onlySelected": Template<"n">;
 			"rejected": Template<"n">;
 			"reminderNumber": Template<"n">;
+			"replacesPaused": Template<"n">;
 			"sent": Template<"n" | "total">;
 			"started": Template<"when">;
 			"toInvite": Template<"n">;
 			"toRemind": Template<"n">;
-		} & Phrases<"addGuests" | "badSelection" | "checkSettings" | "done" | "everyone" | "invitations" | "invite" | "noGuests" | "noneToInvite" | "noneToRemind" | "options" | "otherRunning" | "pause" | "paused" | "print" | "remind" | "replacesPaused" | "resend" | "resume" | "retry" | "running" | "seeProblems" | "setUp" | "thenResume" | "title" | "unsavedMessage" | "withoutServer">;
+		} & Phrases<"addGuests" | "announcement" | "badSelection" | "checkSettings" | "done" | "everyone" | "invitations" | "invite" | "noGuests" | "noneToInvite" | "noneToRemind" | "options" | "otherRunning" | "pause" | "paused" | "print" | "remind" | "resend" | "resume" | "retry" | "running" | "seeProblems" | "thenResume" | "title" | "unsavedMessage" | "withoutServer">;
 		"server": {
+			"removeContacts": Template<"n">;
 			"tested": Template<"to">;
-		} & Phrases<"address" | "addressHint" | "badRate" | "fromFlags" | "intro" | "needsSupport" | "noTo" | "overrides" | "password" | "passwordHint" | "passwordSaved" | "rate" | "rateHint" | "remove" | "removeEffect" | "removeTitle" | "removeToFlags" | "removeToNone" | "removed" | "replyTo" | "replyToHint" | "save" | "sender" | "senderHint" | "test" | "testing" | "title" | "to" | "toHint" | "user" | "userHint">;
+		} & Phrases<"address" | "addressHint" | "badRate" | "fromFlags" | "help" | "helpLimits" | "helpTitle" | "intro" | "needsSupport" | "noTo" | "overrides" | "password" | "passwordHint" | "passwordSaved" | "rate" | "rateHint" | "remove" | "removeEffect" | "removeTitle" | "removeToFlags" | "removeToNone" | "removed" | "replyTo" | "replyToHint" | "save" | "sender" | "senderHint" | "test" | "testing" | "title" | "to" | "toHint" | "user" | "userHint">;
 	} & Phrases<"cancel" | "close">;
 	export default words;
 }

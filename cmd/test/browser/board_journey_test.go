@@ -214,6 +214,7 @@ func TestBoardJourney(t *testing.T) {
 	olga.holds("Bronze", "1")
 	olga.servesBrand(`b.name === "next" && b.logo && b.colours?.["--fill"] === "#c2410c" && b.teams?.length === 2`)
 	olga.opens("Mail")
+	olga.click(usable("summary", `e.textContent === "Invitation and reminder"`))
 	olga.holds("Invitation subject", "Welcome aboard, {name}")
 	olga.holds("SMTP server", "")
 }

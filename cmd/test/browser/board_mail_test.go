@@ -31,7 +31,11 @@ func TestBoardMail(t *testing.T) {
 	})
 	o := e.organiser("first")
 	o.opens("Mail")
-	o.reads("No mail server is set up yet", "There are no guests yet", "Dear Alex Example")
+	o.reads("SMTP server", "No mail server?")
+	o.until(`[...document.querySelectorAll("#mail-page h2")].find(e => e.checkVisibility()).textContent === "Mail server"`)
+	if n := len(strings.Fields(evaluate[string](o.window, `document.querySelector("#mail-page").innerText`))); n > 120 {
+		t.Errorf("the empty page has %d words, want at most 120", n)
+	}
 	o.checkPage("mail-empty")
 
 	list := []byte("Name,Email\nAna Díaz,ana@example.org\nBen Okri,ben@example.org\nCleo Park,cleo@example.org\nDai Sato,\n")
@@ -50,17 +54,25 @@ func TestBoardMail(t *testing.T) {
 	o.enters("Messages per minute", "60,000")
 	o.enters("Send a test to", "me@example.net")
 	o.clicks("Send a test")
-	o.explains("Password", "The login failed")
+	o.explains("Password", "The login failed. Check the user name")
+	o.reads("Details for the volunteer")
+	o.until(`!document.querySelector("#mail-page").innerText.includes("535")`)
+	o.savePage("mail-login-failed")
+	o.enters("Sender", "team")
+	o.clicks("Save mail server")
+	o.explains("Sender", "Enter an email address")
+	o.enters("Sender", "")
 	o.enters("Password", "correct horse")
 	o.clicks("Send a test")
 	o.reads("accepted the test for me@example.net")
 	o.holds("Password", "")
 
+	o.reads("Dear Alex Example")
 	o.enters("Language of the mail", "fr")
 	o.reads("Bonjour Camille Modèle")
 	o.enters("Language of the mail", "en")
 	o.enters("Invitation text", "Hello {nane}")
-	o.explains("Invitation text", "unknown placeholder {nane}")
+	o.explains("Invitation text", "{nane} is not a placeholder")
 	o.enters("Invitation text", "Hello {name},\n\nDoors open at 9:00. See https://example.org/programme.\n\n{link}\n\nSee you there!")
 	o.reads("Hello Alex Example")
 	o.clicks("Save messages")
@@ -100,7 +112,8 @@ func TestBoardMail(t *testing.T) {
 		t.Errorf("got %v", got)
 	}
 
-	// The messages travel through a set-up file.
+	// The messages travel through a set-up file, which merges with an edit of the other message.
+	second.enters("Reminder subject", "Still waiting")
 	evaluate[bool](second.window, fmt.Sprintf(`(async () => {
 		const { exportMail, importMail } = await import("/web/board/pages/mail/transfer.js"), { call } = await import("/web/lib/api.js");
 		const board = { api: { call: (method, request) => call(method, request, { token: %q }) } };
@@ -109,6 +122,15 @@ func TestBoardMail(t *testing.T) {
 	})()`, e.OrganiserToken(t)))
 	second.clicks("Invitation")
 	second.reads("Doors open at 9:30")
+	second.clicks("Save messages")
+	harness.Await(t, "both edits", func() bool {
+		setup, _ := gatewayv1.NewMailServiceClient(e.Organiser(t)).GetMailSetup(t.Context(), &gatewayv1.GetMailSetupRequest{})
+		return setup.GetMessages().GetReminder().GetSubject() == "Still waiting" && strings.Contains(setup.GetMessages().GetInvitation().GetText(), "9:30")
+	})
+	second.until(usable("button", `e.textContent === "Save messages"`))
+	second.clicks("Use the default text")
+	second.reads("Saving deletes your own text of this message: Invitation")
+	second.clicks("Discard changes")
 
 	// Two attendees choose their contacts by mail, and a quota holds one message back.
 	people := harness.People(1, 2)
@@ -129,6 +151,7 @@ func TestBoardMail(t *testing.T) {
 	harness.MustRun(t, "admin", "wind-down", "--yes", "--gateway", e.At.Gateway, "--token", harness.WriteFile(t, filepath.Join(t.TempDir(), "token"), e.OperatorToken(t, "direct")))
 	second.reads("The event has closed")
 	second.until(`!document.body.innerText.includes("Send a reminder")`)
+	second.click(usable("summary", `e.textContent === "Mail server"`))
 	second.reads("Chosen by 2 · Sent: 1 · Waiting: 1", "sending limit is reached", "retried automatically", "Send a test")
 	second.checkPage("mail-closed")
 	second.clicks("Try again now")
@@ -141,6 +164,26 @@ func TestBoardMail(t *testing.T) {
 	o.clicks("Unsubscribe")
 	second.reads("Chosen by 1 · Sent: 0 · Waiting: 1")
 	o.reads("You will get no more")
+
+	// An announcement is mailed after closing, first to a selection from Guests.
+	refuse(map[string]error{"p1@example.org": smtptest.Reply(450, "4.2.0 Try later")})
+	const id = "000102030405060708090a0b0c0d0e0f"
+	post := gatewayv1.PostAnnouncementRequest_builder{Id: id, Text: "Save your contacts by Friday.\nPhotos: https://example.org/photos"}.Build()
+	if _, err := gatewayv1.NewAnnouncementServiceClient(e.Organiser(t)).PostAnnouncement(t.Context(), post); err != nil {
+		t.Fatal(err)
+	}
+	evaluate[string](second.window, fmt.Sprintf(`location.hash = %q`, "#mail?selection="+url.QueryEscape(`{"query":"ana"}`)))
+	second.reads("Addresses that have not had it: 1")
+	evaluate[string](second.window, `location.hash = "#mail?announcement=`+id+`"`)
+	second.reads("Addresses that have not had it: 2", "address was refused: 1", "Unsubscribe from announcements")
+	second.checkPage("mail-announcement")
+	second.enters("Send to", `{"states":["GUEST_STATE_JOINED"]}`)
+	second.reads("Nobody is waiting for this announcement")
+	second.enters("Send to", `{"list":"Attendees"}`)
+	second.clicks("Mail the announcement")
+	second.clicks("Send now")
+	second.reads("2 of 2 sent", "Nobody is waiting for this announcement")
+	second.savePage("mail-announced")
 
 	e.SetClosing(t, client.Now().Add(-time.Second), 0)
 	if _, _, err := e.OperatorWith(t, "direct").CorrectTime(t.Context(), client.Now()); err != nil { // the log's time would pass the closing only within a minute

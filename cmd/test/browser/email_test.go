@@ -342,7 +342,7 @@ func TestCompanionDigitsWait(t *testing.T) {
 	o.until(`document.querySelector("#health").textContent === "Mail is failing"`)
 	o.checkPage("overview-mail-failing")
 	o.opens("Mail")
-	o.reads("The login failed", "use an account that may send mail")
+	o.reads("The login failed", "Check the user name, the password and the port")
 	o.checkPage("mail-failing")
 
 	smtp.Follow(nil)

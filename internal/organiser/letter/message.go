@@ -1,7 +1,6 @@
 package letter
 
 import (
-	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -34,11 +33,11 @@ type span struct {
 	IsValue     bool // Text has replaced a placeholder
 }
 
-var placeholders = []string{"name", "event", "organisation", "ticket", "link"}
+var placeholders = []string{"name", "event", "dates", "organisation", "ticket", "link"}
 
 const (
 	noticeCode      = "mail_text"
-	placeholderHelp = "use {name}, {event}, {organisation}, {ticket} or {link}"
+	placeholderHelp = "use {name}, {event}, {dates}, {organisation}, {ticket} or {link}"
 )
 
 // subjectLine matches a subject after its label in any language.
@@ -51,13 +50,25 @@ var subjectLine = sync.OnceValue(func() *regexp.Regexp {
 })
 
 var (
-	// special matches a placeholder, a stray brace or a web address. An address does not end in punctuation.
-	special = regexp.MustCompile(`[{｛]+([^{}｛｝]*)[}｝]+|[{}｛｝]|https?://[^\s\pZ{}｛｝<>"、。（）「」]*[\pL\pN/=_#-]`)
+	// webAddress matches an address that does not end in punctuation.
+	webAddress = regexp.MustCompile(`https?://[^\s\pZ{}｛｝<>"、。（）「」]*[\pL\pN/=_#-]`)
+	// special matches a placeholder, a stray brace or a web address.
+	special = regexp.MustCompile(`[{｛]+([^{}｛｝]*)[}｝]+|[{}｛｝]|` + webAddress.String())
 	// foreignPlaceholder matches the placeholders of other mail merge programs.
 	foreignPlaceholder = regexp.MustCompile(`(?i)(?:[\[<«%$]+|\*\|)(?:f|l|first[ _]?|last[ _]?)?(?:name|event|organi[sz]ation|ticket|link)(?:[\]>»%]+|\|\*)|\$(?:name|event|link)\b`)
 )
 
+// mistake returns an error that the board can translate. found is the part of the text that the translation names.
+func mistake(code, found, format string, args ...any) error {
+	return notice.Notice{Code: code, Text: fmt.Sprintf(format, args...), Values: map[string]string{"found": fmt.Sprintf("%.60s", found)}}
+}
+
+func placeholderName(typed string) string {
+	return strings.Replace(strings.ToLower(strings.TrimSpace(norm.NFKC.String(typed))), "organization", "organisation", 1)
+}
+
 // ParseMessage parses a "Subject:" line, followed by paragraphs that blank lines separate. Errors are notices that name the line.
+// {dates} stays empty, unless [FillDates] has replaced it.
 func ParseMessage(text string) (*Message, error) {
 	var subject line
 	paragraphs := []paragraph{nil}
@@ -98,17 +109,17 @@ func parseSubject(raw string) (line, error) {
 	}
 	subject, err := parseLine(match[1])
 	if subject.has("link") {
-		return nil, errors.New("the subject cannot contain {link}, because the link is private: move it to the text")
+		return nil, mistake("link_in_subject", "{link}", "the subject cannot contain {link}, because the link is private: move it to the text")
 	}
 	return subject, err
 }
 
 func parseLine(raw string) (l line, err error) {
 	if found := foreignPlaceholder.FindString(raw); found != "" {
-		return nil, fmt.Errorf("%q is not a placeholder: %s", found, placeholderHelp)
+		return nil, mistake("unknown_placeholder", found, "%q is not a placeholder: %s", found, placeholderHelp)
 	}
-	if strings.Contains(raw, "#pin=") {
-		return nil, errors.New("everyone would get this invitation link: replace it with {link}")
+	if HasPersonalLink(raw) {
+		return nil, mistake("personal_link", "{link}", "everyone would get this invitation link: replace it with {link}")
 	}
 	end := 0
 	for _, at := range special.FindAllStringSubmatchIndex(raw, -1) {
@@ -120,12 +131,11 @@ func parseLine(raw string) (l line, err error) {
 		case strings.HasPrefix(found, "http"):
 			l = append(l, span{Text: found, IsURL: true})
 		case at[2] < 0:
-			return nil, fmt.Errorf("%.60q has an unmatched %s: %s", raw, found, placeholderHelp)
+			return nil, mistake("unmatched_brace", found, "%.60q has an unmatched %s: %s", raw, found, placeholderHelp)
 		default:
-			name := strings.ToLower(strings.TrimSpace(norm.NFKC.String(raw[at[2]:at[3]])))
-			name = strings.Replace(name, "organization", "organisation", 1)
+			name := placeholderName(raw[at[2]:at[3]])
 			if !slices.Contains(placeholders, name) {
-				return nil, fmt.Errorf("unknown placeholder %.60s: %s", found, placeholderHelp)
+				return nil, mistake("unknown_placeholder", found, "unknown placeholder %.60s: %s", found, placeholderHelp)
 			}
 			l = append(l, span{placeholder: name})
 		}

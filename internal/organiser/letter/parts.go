@@ -1,9 +1,6 @@
 package letter
 
-import (
-	"errors"
-	"strings"
-)
+import "strings"
 
 // Parts is a message as a form shows it, with the subject apart from the text.
 type Parts struct{ Subject, Text string }
@@ -22,13 +19,14 @@ func (p Parts) String() string { return "Subject: " + p.Subject + "\n\n" + p.Tex
 
 // Check returns what is wrong with each of the tidy parts. If nothing is, [ParseMessage] accepts them.
 func (p Parts) Check() (subject, text error) {
-	if p.Subject == "" {
-		subject = errors.New("enter a subject")
+	_, undated, _ := strings.Cut(FillDates(p.String(), ""), "\n") // an event's dates can be removed later
+	if strings.TrimSpace(FillDates(p.Subject, "")) == "" {
+		subject = mistake("no_subject", "", "enter a subject")
 	} else {
 		_, subject = parseSubject("Subject: " + p.Subject)
 	}
-	if p.Text == "" {
-		return subject, errors.New("enter a text")
+	if strings.TrimSpace(undated) == "" {
+		return subject, mistake("no_text", "", "enter a text")
 	}
 	for raw := range strings.Lines(p.Text) {
 		if _, err := parseLine(strings.TrimSpace(raw)); err != nil {

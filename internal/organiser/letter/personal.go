@@ -24,7 +24,7 @@ var (
 	personalText = template.Must(template.New("personal").Parse(personalTextSource))
 )
 
-// Personal composes the messages that attendees ask for themselves. It is safe for concurrent use.
+// Personal composes the messages that attendees ask for themselves, and announcements. It is safe for concurrent use.
 type Personal struct {
 	frame page
 	logo  []byte
@@ -43,6 +43,7 @@ func NewPersonal(look brand.Look) (*Personal, error) {
 type body struct {
 	Subject, Intro              string
 	Paragraphs                  []string
+	Quoted                      []paragraph // an organiser's text, in any language
 	Button, URL                 string
 	Submit                      string // the button of a web page
 	Prompt, Digits              string // a code to type, and what to do with it
@@ -61,6 +62,12 @@ func (s say) body(kind string, pairs ...any) body {
 	}
 }
 
+func (p *Personal) sayIn(language string) say {
+	return func(path string, pairs ...any) string {
+		return i18n.Format(language, "mail/"+path, append([]any{"event", p.frame.Look.Name}, pairs...)...)
+	}
+}
+
 // compose writes a message in the language that is closest to a tag such as "fr-CA".
 func (p *Personal) compose(tag string, write func(say) body) (mailer.Content, error) {
 	data := struct {
@@ -68,9 +75,7 @@ func (p *Personal) compose(tag string, write func(say) body) (mailer.Content, er
 		Body body
 	}{page: p.frame}
 	data.Language = i18n.Match(tag)
-	b := write(func(path string, pairs ...any) string {
-		return i18n.Format(data.Language, "mail/"+path, append([]any{"event", p.frame.Look.Name}, pairs...)...)
-	})
+	b := write(p.sayIn(data.Language))
 	data.Subject, data.Body = b.Subject, b
 	var text, html strings.Builder
 	if err := cmp.Or(personalText.Execute(&text, data), personalHTML.Execute(&html, data)); err != nil {

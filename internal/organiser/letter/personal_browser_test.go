@@ -31,7 +31,7 @@ func TestPersonalMailFits(t *testing.T) {
 	}
 	b.Resize(360, 900)
 	for _, language := range i18n.Languages() {
-		page, err := letter.UnsubscribePage(look, language, false, letter.UnsubscribeAsk)
+		page, err := letter.UnsubscribePage(look, language, "requests", letter.UnsubscribeAsk)
 		for name, document := range map[string]string{
 			"confirmation": html(p.Confirmation(language, "123456")),
 			"sign-in":      html(p.SignIn(language, link, "ABCDEFGHJKMNPQRS", "")),

@@ -1,6 +1,7 @@
 package letter
 
 import (
+	"cmp"
 	"fmt"
 
 	"pinfold/internal/organiser/brand"
@@ -68,20 +69,16 @@ const (
 	UnsubscribeBadLink
 )
 
-// UnsubscribePage returns the HTML of the page that ends the contacts mail, or else the notices. It loads nothing.
-func UnsubscribePage(look brand.Look, language string, contacts bool, step UnsubscribeStep) (string, error) {
+// UnsubscribePage returns the HTML of the page that ends a kind of mail: "requests", "contacts" or "announcements". It loads nothing.
+func UnsubscribePage(look brand.Look, language, kind string, step UnsubscribeStep) (string, error) {
 	look.Logo = nil // anyone can open the page, and scaling the logo is slow
 	p, err := NewPersonal(look)
 	if err != nil {
 		return "", fmt.Errorf("compose the unsubscribe page: %w", err)
 	}
 	content, err := p.compose(language, func(s say) body {
-		kind := "requests"
-		if contacts {
-			kind = "contacts"
-		}
 		intro := [...]string{kind + "/ask", kind + "/done", "used", "failed", "badLink"}[step]
-		b := body{Subject: s("unsubscribe/button"), Intro: s("unsubscribe/" + intro), Outro: s("unsubscribe/outro")}
+		b := body{Subject: s("unsubscribe/button"), Intro: s("unsubscribe/" + intro), Outro: cmp.Or(s("unsubscribe/"+kind+"/outro"), s("unsubscribe/outro"))}
 		if step == UnsubscribeAsk || step == UnsubscribeFailed {
 			b.Submit = b.Subject
 		}

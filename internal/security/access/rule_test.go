@@ -184,6 +184,7 @@ var callable = map[string]string{
 	"gateway.v1.MailService/PreviewMail":      "ORGANISER",
 	"gateway.v1.MailService/CountRecipients":  "ORGANISER",
 	"gateway.v1.MailService/StartMailing":     "ORGANISER",
+	"gateway.v1.MailService/MailAnnouncement": "ORGANISER",
 	"gateway.v1.MailService/GetMailing":       "ORGANISER",
 	"gateway.v1.MailService/PauseMailing":     "ORGANISER",
 	"gateway.v1.MailService/ResumeMailing":    "ORGANISER",

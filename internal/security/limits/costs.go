@@ -248,6 +248,7 @@ var methods = map[string]cost{
 	mail + "SaveMailServer":   act,
 	mail + "SaveMailMessages": act,
 	mail + "StartMailing":     act,
+	mail + "MailAnnouncement": act,
 	mail + "PauseMailing":     act,
 	mail + "ResumeMailing":    act,
 	mail + "SendTestMail":     act,

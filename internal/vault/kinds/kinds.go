@@ -43,6 +43,7 @@ var All = []*vault.Kind{
 	announcementstore.Kind,
 	phonestore.Kind,
 	designstore.Kind,
+	emailstore.RecipientKind,
 	emailstore.MailedKind,
 	emailstore.Kind,
 	sessionstore.Kind,

@@ -4,6 +4,7 @@ package sendcmd
 
 import (
 	"cmp"
+	"context"
 	"crypto/rand"
 	"errors"
 	"fmt"
@@ -13,14 +14,17 @@ import (
 	"slices"
 	"strings"
 
+	"pinfold/client"
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/invitecmd"
+	"pinfold/internal/domain/fact"
 	"pinfold/internal/i18n"
 	"pinfold/internal/input/text"
 	"pinfold/internal/organiser/letter"
 	"pinfold/internal/organiser/mailer"
 	"pinfold/internal/organiser/mailing"
 	"pinfold/internal/platform/file"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
 // The files that this command adds to the directory, besides the journal.
@@ -38,6 +42,7 @@ type run struct {
 	env      *cmdutil.Env
 	gateway  invitecmd.Gateway
 	event    invitecmd.Event
+	dates    letter.Dates
 	server   mailer.Server
 	outbox   mailing.Outbox
 	composer *letter.Composer
@@ -120,6 +125,9 @@ func (m *run) configure() (err error) {
 	if m.event.URL == "" {
 		return invitecmd.ErrNoURL
 	}
+	if m.dates, err = m.readDates(); err != nil {
+		return err
+	}
 	if err := m.checkLinks(); err != nil {
 		return err
 	}
@@ -127,6 +135,17 @@ func (m *run) configure() (err error) {
 		m.from, err = mailer.NewAddress(m.event.Look.Name, m.from.Address)
 	}
 	return err
+}
+
+func (m *run) readDates() (d letter.Dates, err error) {
+	err = m.gateway.Call(m.env, func(ctx context.Context, o *client.Operator) error {
+		games, err := gatewayv1.NewGatewayServiceClient(o).GetGames(ctx, &gatewayv1.GetGamesRequest{})
+		if d.Opens, d.Closes = fact.UnixMilli(games.GetOpensMs()), fact.UnixMilli(games.GetClosesMs()); d.Opens != 0 || d.Closes != 0 {
+			d.Zone, err = cmdutil.ZoneAt(ctx, o)
+		}
+		return invitecmd.CallError(err)
+	})
+	return d, err
 }
 
 // checkLinks refuses to mail links that phones cannot open. A server on loopback may be a trial's mail catcher, so that gets a warning.
@@ -155,7 +174,11 @@ func (m *run) loadMessage(language string) error {
 	if err != nil {
 		return err
 	}
-	message, err := letter.ParseMessage(content)
+	message, err := letter.ParseMessage(content) // first, so that an error names the file's own line
+	if err == nil {
+		content = letter.FillDates(content, m.dates.In(language))
+		message, err = letter.ParseMessage(content)
+	}
 	if err != nil {
 		return fmt.Errorf("%s: %w; deleting the file restores the default message", path, err)
 	}
@@ -170,7 +193,8 @@ const maxMessage = 64 << 10
 func writeDefault(path, language string, reminder bool) error {
 	content, err := file.Read(path, maxMessage)
 	inOtherLanguage := slices.ContainsFunc(i18n.Languages(), func(other string) bool {
-		return other != language && string(content) == letter.DefaultMessage(other, reminder)
+		text := letter.DefaultMessage(other, reminder) // earlier releases wrote it without the dates
+		return other != language && (string(content) == text || string(content) == letter.FillDates(text, ""))
 	})
 	if !errors.Is(err, fs.ErrNotExist) && !inOtherLanguage {
 		return nil

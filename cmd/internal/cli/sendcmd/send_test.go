@@ -40,7 +40,7 @@ D4,5,Dora Díaz,dora@example.org,Attending
 	}
 	message := filepath.Join(e.dir, "message.txt")
 	harness.WriteFile(t, message, harness.ReadText(t, message)+"\nSee you, {nane}\n")
-	if r, received = e.send(failed); len(received) != 0 || !strings.Contains(r.Error, "message.txt: line 11: unknown placeholder {nane}") {
+	if r, received = e.send(failed); len(received) != 0 || !strings.Contains(r.Error, "message.txt: line 13: unknown placeholder {nane}") {
 		t.Errorf("a mistyped placeholder: %d messages, and %q", len(received), r.Error)
 	}
 	asNotepad, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String("Subject: Café pins\r\n\r\nOlá {name}!\r\n\r\n{link}\r\n")

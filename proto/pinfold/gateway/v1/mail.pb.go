@@ -323,16 +323,17 @@ func (b0 MailingOptions_builder) Build() *MailingOptions {
 
 // Mailing is a mailing and its progress.
 type Mailing struct {
-	state                protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_State     MailingState           `protobuf:"varint,1,opt,name=state,proto3,enum=pinfold.gateway.v1.MailingState"`
-	xxx_hidden_Options   *MailingOptions        `protobuf:"bytes,2,opt,name=options,proto3"`
-	xxx_hidden_StartedMs int64                  `protobuf:"varint,3,opt,name=started_ms,json=startedMs,proto3"`
-	xxx_hidden_Sent      uint32                 `protobuf:"varint,4,opt,name=sent,proto3"`
-	xxx_hidden_Rejected  uint32                 `protobuf:"varint,5,opt,name=rejected,proto3"`
-	xxx_hidden_Remaining uint32                 `protobuf:"varint,6,opt,name=remaining,proto3"`
-	xxx_hidden_Problem   *Notice                `protobuf:"bytes,7,opt,name=problem,proto3"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
+	state                   protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_State        MailingState           `protobuf:"varint,1,opt,name=state,proto3,enum=pinfold.gateway.v1.MailingState"`
+	xxx_hidden_Options      *MailingOptions        `protobuf:"bytes,2,opt,name=options,proto3"`
+	xxx_hidden_StartedMs    int64                  `protobuf:"varint,3,opt,name=started_ms,json=startedMs,proto3"`
+	xxx_hidden_Sent         uint32                 `protobuf:"varint,4,opt,name=sent,proto3"`
+	xxx_hidden_Rejected     uint32                 `protobuf:"varint,5,opt,name=rejected,proto3"`
+	xxx_hidden_Remaining    uint32                 `protobuf:"varint,6,opt,name=remaining,proto3"`
+	xxx_hidden_Problem      *Notice                `protobuf:"bytes,7,opt,name=problem,proto3"`
+	xxx_hidden_Announcement string                 `protobuf:"bytes,8,opt,name=announcement,proto3"`
+	unknownFields           protoimpl.UnknownFields
+	sizeCache               protoimpl.SizeCache
 }
 
 func (x *Mailing) Reset() {
@@ -409,6 +410,13 @@ func (x *Mailing) GetProblem() *Notice {
 	return nil
 }
 
+func (x *Mailing) GetAnnouncement() string {
+	if x != nil {
+		return x.xxx_hidden_Announcement
+	}
+	return ""
+}
+
 func (x *Mailing) SetState(v MailingState) {
 	x.xxx_hidden_State = v
 }
@@ -435,6 +443,10 @@ func (x *Mailing) SetRemaining(v uint32) {
 
 func (x *Mailing) SetProblem(v *Notice) {
 	x.xxx_hidden_Problem = v
+}
+
+func (x *Mailing) SetAnnouncement(v string) {
+	x.xxx_hidden_Announcement = v
 }
 
 func (x *Mailing) HasOptions() bool {
@@ -476,6 +488,9 @@ type Mailing_builder struct {
 	Remaining uint32
 	// Why the mailing is paused or waiting, unless an organiser has paused it.
 	Problem *Notice
+	// The announcement's id, if `MailAnnouncement` started the mailing. The numbers then count mailboxes, and the
+	// options' message has only a language.
+	Announcement string
 }
 
 func (b0 Mailing_builder) Build() *Mailing {
@@ -489,6 +504,137 @@ func (b0 Mailing_builder) Build() *Mailing {
 	x.xxx_hidden_Rejected = b.Rejected
 	x.xxx_hidden_Remaining = b.Remaining
 	x.xxx_hidden_Problem = b.Problem
+	x.xxx_hidden_Announcement = b.Announcement
+	return m0
+}
+
+type MailAnnouncementRequest struct {
+	state                    protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Announcement  string                 `protobuf:"bytes,1,opt,name=announcement,proto3"`
+	xxx_hidden_Selection     *GuestSelection        `protobuf:"bytes,2,opt,name=selection,proto3"`
+	xxx_hidden_Language      string                 `protobuf:"bytes,3,opt,name=language,proto3"`
+	xxx_hidden_RetryRejected bool                   `protobuf:"varint,4,opt,name=retry_rejected,json=retryRejected,proto3"`
+	xxx_hidden_DryRun        bool                   `protobuf:"varint,5,opt,name=dry_run,json=dryRun,proto3"`
+	unknownFields            protoimpl.UnknownFields
+	sizeCache                protoimpl.SizeCache
+}
+
+func (x *MailAnnouncementRequest) Reset() {
+	*x = MailAnnouncementRequest{}
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MailAnnouncementRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MailAnnouncementRequest) ProtoMessage() {}
+
+func (x *MailAnnouncementRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *MailAnnouncementRequest) GetAnnouncement() string {
+	if x != nil {
+		return x.xxx_hidden_Announcement
+	}
+	return ""
+}
+
+func (x *MailAnnouncementRequest) GetSelection() *GuestSelection {
+	if x != nil {
+		return x.xxx_hidden_Selection
+	}
+	return nil
+}
+
+func (x *MailAnnouncementRequest) GetLanguage() string {
+	if x != nil {
+		return x.xxx_hidden_Language
+	}
+	return ""
+}
+
+func (x *MailAnnouncementRequest) GetRetryRejected() bool {
+	if x != nil {
+		return x.xxx_hidden_RetryRejected
+	}
+	return false
+}
+
+func (x *MailAnnouncementRequest) GetDryRun() bool {
+	if x != nil {
+		return x.xxx_hidden_DryRun
+	}
+	return false
+}
+
+func (x *MailAnnouncementRequest) SetAnnouncement(v string) {
+	x.xxx_hidden_Announcement = v
+}
+
+func (x *MailAnnouncementRequest) SetSelection(v *GuestSelection) {
+	x.xxx_hidden_Selection = v
+}
+
+func (x *MailAnnouncementRequest) SetLanguage(v string) {
+	x.xxx_hidden_Language = v
+}
+
+func (x *MailAnnouncementRequest) SetRetryRejected(v bool) {
+	x.xxx_hidden_RetryRejected = v
+}
+
+func (x *MailAnnouncementRequest) SetDryRun(v bool) {
+	x.xxx_hidden_DryRun = v
+}
+
+func (x *MailAnnouncementRequest) HasSelection() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Selection != nil
+}
+
+func (x *MailAnnouncementRequest) ClearSelection() {
+	x.xxx_hidden_Selection = nil
+}
+
+type MailAnnouncementRequest_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The announcement's id.
+	Announcement string
+	// The guests. They are mailed at their invitation's address, whether or not they have joined. Those who are cancelled,
+	// withheld, doubtful, unconfirmed or unsubscribed are left out.
+	Selection *GuestSelection
+	// The language around the announcement's text. The default is the language of the saved messages.
+	Language string
+	// As in `MailingOptions`.
+	RetryRejected bool
+	// Return the plan without sending or storing anything. A pending announcement is then a notice instead of an error.
+	DryRun bool
+}
+
+func (b0 MailAnnouncementRequest_builder) Build() *MailAnnouncementRequest {
+	m0 := &MailAnnouncementRequest{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Announcement = b.Announcement
+	x.xxx_hidden_Selection = b.Selection
+	x.xxx_hidden_Language = b.Language
+	x.xxx_hidden_RetryRejected = b.RetryRejected
+	x.xxx_hidden_DryRun = b.DryRun
 	return m0
 }
 
@@ -502,7 +648,7 @@ type StartMailingRequest struct {
 
 func (x *StartMailingRequest) Reset() {
 	*x = StartMailingRequest{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[3]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -514,7 +660,7 @@ func (x *StartMailingRequest) String() string {
 func (*StartMailingRequest) ProtoMessage() {}
 
 func (x *StartMailingRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[3]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -585,13 +731,14 @@ type MailingPlan struct {
 	xxx_hidden_Subject    string                 `protobuf:"bytes,4,opt,name=subject,proto3"`
 	xxx_hidden_Text       string                 `protobuf:"bytes,5,opt,name=text,proto3"`
 	xxx_hidden_Html       string                 `protobuf:"bytes,6,opt,name=html,proto3"`
+	xxx_hidden_Preview    *MailPreview           `protobuf:"bytes,7,opt,name=preview,proto3"`
 	unknownFields         protoimpl.UnknownFields
 	sizeCache             protoimpl.SizeCache
 }
 
 func (x *MailingPlan) Reset() {
 	*x = MailingPlan{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[4]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -603,7 +750,7 @@ func (x *MailingPlan) String() string {
 func (*MailingPlan) ProtoMessage() {}
 
 func (x *MailingPlan) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[4]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -660,6 +807,13 @@ func (x *MailingPlan) GetHtml() string {
 	return ""
 }
 
+func (x *MailingPlan) GetPreview() *MailPreview {
+	if x != nil {
+		return x.xxx_hidden_Preview
+	}
+	return nil
+}
+
 func (x *MailingPlan) SetMailing(v *Mailing) {
 	x.xxx_hidden_Mailing = v
 }
@@ -684,6 +838,10 @@ func (x *MailingPlan) SetHtml(v string) {
 	x.xxx_hidden_Html = v
 }
 
+func (x *MailingPlan) SetPreview(v *MailPreview) {
+	x.xxx_hidden_Preview = v
+}
+
 func (x *MailingPlan) HasMailing() bool {
 	if x == nil {
 		return false
@@ -691,8 +849,19 @@ func (x *MailingPlan) HasMailing() bool {
 	return x.xxx_hidden_Mailing != nil
 }
 
+func (x *MailingPlan) HasPreview() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Preview != nil
+}
+
 func (x *MailingPlan) ClearMailing() {
 	x.xxx_hidden_Mailing = nil
+}
+
+func (x *MailingPlan) ClearPreview() {
+	x.xxx_hidden_Preview = nil
 }
 
 type MailingPlan_builder struct {
@@ -710,6 +879,8 @@ type MailingPlan_builder struct {
 	Text string
 	// The sample as an HTML document that contains its images.
 	Html string
+	// The parts of an announcement's mail. Only `subject`, `event`, `before`, `button`, `link` and `after` are set.
+	Preview *MailPreview
 }
 
 func (b0 MailingPlan_builder) Build() *MailingPlan {
@@ -722,6 +893,7 @@ func (b0 MailingPlan_builder) Build() *MailingPlan {
 	x.xxx_hidden_Subject = b.Subject
 	x.xxx_hidden_Text = b.Text
 	x.xxx_hidden_Html = b.Html
+	x.xxx_hidden_Preview = b.Preview
 	return m0
 }
 
@@ -733,7 +905,7 @@ type GetMailingRequest struct {
 
 func (x *GetMailingRequest) Reset() {
 	*x = GetMailingRequest{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[5]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -745,7 +917,7 @@ func (x *GetMailingRequest) String() string {
 func (*GetMailingRequest) ProtoMessage() {}
 
 func (x *GetMailingRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[5]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -776,7 +948,7 @@ type PauseMailingRequest struct {
 
 func (x *PauseMailingRequest) Reset() {
 	*x = PauseMailingRequest{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[6]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -788,7 +960,7 @@ func (x *PauseMailingRequest) String() string {
 func (*PauseMailingRequest) ProtoMessage() {}
 
 func (x *PauseMailingRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[6]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -820,7 +992,7 @@ type ResumeMailingRequest struct {
 
 func (x *ResumeMailingRequest) Reset() {
 	*x = ResumeMailingRequest{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[7]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -832,7 +1004,7 @@ func (x *ResumeMailingRequest) String() string {
 func (*ResumeMailingRequest) ProtoMessage() {}
 
 func (x *ResumeMailingRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[7]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -879,7 +1051,7 @@ type SendTestMailRequest struct {
 
 func (x *SendTestMailRequest) Reset() {
 	*x = SendTestMailRequest{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[8]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -891,7 +1063,7 @@ func (x *SendTestMailRequest) String() string {
 func (*SendTestMailRequest) ProtoMessage() {}
 
 func (x *SendTestMailRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[8]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -963,7 +1135,7 @@ type SendTestMailResponse struct {
 
 func (x *SendTestMailResponse) Reset() {
 	*x = SendTestMailResponse{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[9]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -975,7 +1147,7 @@ func (x *SendTestMailResponse) String() string {
 func (*SendTestMailResponse) ProtoMessage() {}
 
 func (x *SendTestMailResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[9]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1053,7 +1225,7 @@ type MailServer struct {
 
 func (x *MailServer) Reset() {
 	*x = MailServer{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[10]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1065,7 +1237,7 @@ func (x *MailServer) String() string {
 func (*MailServer) ProtoMessage() {}
 
 func (x *MailServer) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[10]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1169,7 +1341,7 @@ type MailText struct {
 
 func (x *MailText) Reset() {
 	*x = MailText{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[11]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1181,7 +1353,7 @@ func (x *MailText) String() string {
 func (*MailText) ProtoMessage() {}
 
 func (x *MailText) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[11]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1244,7 +1416,7 @@ type MailMessages struct {
 
 func (x *MailMessages) Reset() {
 	*x = MailMessages{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[12]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1256,7 +1428,7 @@ func (x *MailMessages) String() string {
 func (*MailMessages) ProtoMessage() {}
 
 func (x *MailMessages) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[12]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1351,7 +1523,7 @@ type GetMailSetupRequest struct {
 
 func (x *GetMailSetupRequest) Reset() {
 	*x = GetMailSetupRequest{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[13]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1363,7 +1535,7 @@ func (x *GetMailSetupRequest) String() string {
 func (*GetMailSetupRequest) ProtoMessage() {}
 
 func (x *GetMailSetupRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[13]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1388,23 +1560,24 @@ func (b0 GetMailSetupRequest_builder) Build() *GetMailSetupRequest {
 
 // MailSetup describes how an event sends mail.
 type MailSetup struct {
-	state                      protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Server          *MailServer            `protobuf:"bytes,1,opt,name=server,proto3"`
-	xxx_hidden_ServerVersion   uint32                 `protobuf:"varint,2,opt,name=server_version,json=serverVersion,proto3"`
-	xxx_hidden_ServerSaved     bool                   `protobuf:"varint,3,opt,name=server_saved,json=serverSaved,proto3"`
-	xxx_hidden_HasFlags        bool                   `protobuf:"varint,4,opt,name=has_flags,json=hasFlags,proto3"`
-	xxx_hidden_PasswordVersion uint32                 `protobuf:"varint,5,opt,name=password_version,json=passwordVersion,proto3"`
-	xxx_hidden_Problem         *Notice                `protobuf:"bytes,6,opt,name=problem,proto3"`
-	xxx_hidden_Messages        *MailMessages          `protobuf:"bytes,7,opt,name=messages,proto3"`
-	xxx_hidden_MessagesVersion uint64                 `protobuf:"varint,8,opt,name=messages_version,json=messagesVersion,proto3"`
-	xxx_hidden_Defaults        *[]*MailMessages       `protobuf:"bytes,9,rep,name=defaults,proto3"`
-	unknownFields              protoimpl.UnknownFields
-	sizeCache                  protoimpl.SizeCache
+	state                          protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Server              *MailServer            `protobuf:"bytes,1,opt,name=server,proto3"`
+	xxx_hidden_ServerVersion       uint32                 `protobuf:"varint,2,opt,name=server_version,json=serverVersion,proto3"`
+	xxx_hidden_ServerSaved         bool                   `protobuf:"varint,3,opt,name=server_saved,json=serverSaved,proto3"`
+	xxx_hidden_HasFlags            bool                   `protobuf:"varint,4,opt,name=has_flags,json=hasFlags,proto3"`
+	xxx_hidden_PasswordVersion     uint32                 `protobuf:"varint,5,opt,name=password_version,json=passwordVersion,proto3"`
+	xxx_hidden_Problem             *Notice                `protobuf:"bytes,6,opt,name=problem,proto3"`
+	xxx_hidden_Messages            *MailMessages          `protobuf:"bytes,7,opt,name=messages,proto3"`
+	xxx_hidden_MessagesVersion     uint64                 `protobuf:"varint,8,opt,name=messages_version,json=messagesVersion,proto3"`
+	xxx_hidden_Defaults            *[]*MailMessages       `protobuf:"bytes,9,rep,name=defaults,proto3"`
+	xxx_hidden_AnnouncementProblem *Notice                `protobuf:"bytes,10,opt,name=announcement_problem,json=announcementProblem,proto3"`
+	unknownFields                  protoimpl.UnknownFields
+	sizeCache                      protoimpl.SizeCache
 }
 
 func (x *MailSetup) Reset() {
 	*x = MailSetup{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[14]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1416,7 +1589,7 @@ func (x *MailSetup) String() string {
 func (*MailSetup) ProtoMessage() {}
 
 func (x *MailSetup) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[14]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1492,6 +1665,13 @@ func (x *MailSetup) GetDefaults() []*MailMessages {
 	return nil
 }
 
+func (x *MailSetup) GetAnnouncementProblem() *Notice {
+	if x != nil {
+		return x.xxx_hidden_AnnouncementProblem
+	}
+	return nil
+}
+
 func (x *MailSetup) SetServer(v *MailServer) {
 	x.xxx_hidden_Server = v
 }
@@ -1528,6 +1708,10 @@ func (x *MailSetup) SetDefaults(v []*MailMessages) {
 	x.xxx_hidden_Defaults = &v
 }
 
+func (x *MailSetup) SetAnnouncementProblem(v *Notice) {
+	x.xxx_hidden_AnnouncementProblem = v
+}
+
 func (x *MailSetup) HasServer() bool {
 	if x == nil {
 		return false
@@ -1549,6 +1733,13 @@ func (x *MailSetup) HasMessages() bool {
 	return x.xxx_hidden_Messages != nil
 }
 
+func (x *MailSetup) HasAnnouncementProblem() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_AnnouncementProblem != nil
+}
+
 func (x *MailSetup) ClearServer() {
 	x.xxx_hidden_Server = nil
 }
@@ -1559,6 +1750,10 @@ func (x *MailSetup) ClearProblem() {
 
 func (x *MailSetup) ClearMessages() {
 	x.xxx_hidden_Messages = nil
+}
+
+func (x *MailSetup) ClearAnnouncementProblem() {
+	x.xxx_hidden_AnnouncementProblem = nil
 }
 
 type MailSetup_builder struct {
@@ -1582,6 +1777,8 @@ type MailSetup_builder struct {
 	MessagesVersion uint64
 	// The default messages of each language.
 	Defaults []*MailMessages
+	// Why no announcement can be mailed. Unlike `problem`, it does not report that the event has closed.
+	AnnouncementProblem *Notice
 }
 
 func (b0 MailSetup_builder) Build() *MailSetup {
@@ -1597,6 +1794,7 @@ func (b0 MailSetup_builder) Build() *MailSetup {
 	x.xxx_hidden_Messages = b.Messages
 	x.xxx_hidden_MessagesVersion = b.MessagesVersion
 	x.xxx_hidden_Defaults = &b.Defaults
+	x.xxx_hidden_AnnouncementProblem = b.AnnouncementProblem
 	return m0
 }
 
@@ -1611,7 +1809,7 @@ type SaveMailServerRequest struct {
 
 func (x *SaveMailServerRequest) Reset() {
 	*x = SaveMailServerRequest{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[15]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1623,7 +1821,7 @@ func (x *SaveMailServerRequest) String() string {
 func (*SaveMailServerRequest) ProtoMessage() {}
 
 func (x *SaveMailServerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[15]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1709,7 +1907,7 @@ type SaveMailMessagesRequest struct {
 
 func (x *SaveMailMessagesRequest) Reset() {
 	*x = SaveMailMessagesRequest{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[16]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1721,7 +1919,7 @@ func (x *SaveMailMessagesRequest) String() string {
 func (*SaveMailMessagesRequest) ProtoMessage() {}
 
 func (x *SaveMailMessagesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[16]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1793,7 +1991,7 @@ type PreviewMailRequest struct {
 
 func (x *PreviewMailRequest) Reset() {
 	*x = PreviewMailRequest{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[17]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1805,7 +2003,7 @@ func (x *PreviewMailRequest) String() string {
 func (*PreviewMailRequest) ProtoMessage() {}
 
 func (x *PreviewMailRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[17]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1891,7 +2089,7 @@ type MailPreview struct {
 
 func (x *MailPreview) Reset() {
 	*x = MailPreview{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[18]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1903,7 +2101,7 @@ func (x *MailPreview) String() string {
 func (*MailPreview) ProtoMessage() {}
 
 func (x *MailPreview) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[18]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2136,7 +2334,7 @@ type MailParagraph struct {
 
 func (x *MailParagraph) Reset() {
 	*x = MailParagraph{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[19]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2148,7 +2346,7 @@ func (x *MailParagraph) String() string {
 func (*MailParagraph) ProtoMessage() {}
 
 func (x *MailParagraph) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[19]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2198,7 +2396,7 @@ type MailSpan struct {
 
 func (x *MailSpan) Reset() {
 	*x = MailSpan{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[20]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2210,7 +2408,7 @@ func (x *MailSpan) String() string {
 func (*MailSpan) ProtoMessage() {}
 
 func (x *MailSpan) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[20]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2272,7 +2470,7 @@ type CountRecipientsRequest struct {
 
 func (x *CountRecipientsRequest) Reset() {
 	*x = CountRecipientsRequest{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[21]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2284,7 +2482,7 @@ func (x *CountRecipientsRequest) String() string {
 func (*CountRecipientsRequest) ProtoMessage() {}
 
 func (x *CountRecipientsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[21]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2373,7 +2571,7 @@ type CountRecipientsResponse struct {
 
 func (x *CountRecipientsResponse) Reset() {
 	*x = CountRecipientsResponse{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[22]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2385,7 +2583,7 @@ func (x *CountRecipientsResponse) String() string {
 func (*CountRecipientsResponse) ProtoMessage() {}
 
 func (x *CountRecipientsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[22]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2493,7 +2691,7 @@ const file_pinfold_gateway_v1_mail_proto_rawDesc = "" +
 	"\tselection\x18\x02 \x01(\v2\".pinfold.gateway.v1.GuestSelectionR\tselection\x12\x16\n" +
 	"\x06resend\x18\x03 \x01(\bR\x06resend\x12%\n" +
 	"\x0eretry_rejected\x18\x04 \x01(\bR\rretryRejected\x12\x12\n" +
-	"\x04rate\x18\x05 \x01(\rR\x04rate\"\xa2\x02\n" +
+	"\x04rate\x18\x05 \x01(\rR\x04rate\"\xc6\x02\n" +
 	"\aMailing\x126\n" +
 	"\x05state\x18\x01 \x01(\x0e2 .pinfold.gateway.v1.MailingStateR\x05state\x12<\n" +
 	"\aoptions\x18\x02 \x01(\v2\".pinfold.gateway.v1.MailingOptionsR\aoptions\x12\x1d\n" +
@@ -2502,10 +2700,17 @@ const file_pinfold_gateway_v1_mail_proto_rawDesc = "" +
 	"\x04sent\x18\x04 \x01(\rR\x04sent\x12\x1a\n" +
 	"\brejected\x18\x05 \x01(\rR\brejected\x12\x1c\n" +
 	"\tremaining\x18\x06 \x01(\rR\tremaining\x124\n" +
-	"\aproblem\x18\a \x01(\v2\x1a.pinfold.gateway.v1.NoticeR\aproblem\"l\n" +
+	"\aproblem\x18\a \x01(\v2\x1a.pinfold.gateway.v1.NoticeR\aproblem\x12\"\n" +
+	"\fannouncement\x18\b \x01(\tR\fannouncement\"\xdb\x01\n" +
+	"\x17MailAnnouncementRequest\x12\"\n" +
+	"\fannouncement\x18\x01 \x01(\tR\fannouncement\x12@\n" +
+	"\tselection\x18\x02 \x01(\v2\".pinfold.gateway.v1.GuestSelectionR\tselection\x12\x1a\n" +
+	"\blanguage\x18\x03 \x01(\tR\blanguage\x12%\n" +
+	"\x0eretry_rejected\x18\x04 \x01(\bR\rretryRejected\x12\x17\n" +
+	"\adry_run\x18\x05 \x01(\bR\x06dryRun\"l\n" +
 	"\x13StartMailingRequest\x12<\n" +
 	"\aoptions\x18\x01 \x01(\v2\".pinfold.gateway.v1.MailingOptionsR\aoptions\x12\x17\n" +
-	"\adry_run\x18\x02 \x01(\bR\x06dryRun\"\xf7\x01\n" +
+	"\adry_run\x18\x02 \x01(\bR\x06dryRun\"\xb2\x02\n" +
 	"\vMailingPlan\x125\n" +
 	"\amailing\x18\x01 \x01(\v2\x1b.pinfold.gateway.v1.MailingR\amailing\x129\n" +
 	"\n" +
@@ -2514,7 +2719,8 @@ const file_pinfold_gateway_v1_mail_proto_rawDesc = "" +
 	"\anotices\x18\x03 \x03(\v2\x1a.pinfold.gateway.v1.NoticeR\anotices\x12\x18\n" +
 	"\asubject\x18\x04 \x01(\tR\asubject\x12\x12\n" +
 	"\x04text\x18\x05 \x01(\tR\x04text\x12\x12\n" +
-	"\x04html\x18\x06 \x01(\tR\x04html\"\x13\n" +
+	"\x04html\x18\x06 \x01(\tR\x04html\x129\n" +
+	"\apreview\x18\a \x01(\v2\x1f.pinfold.gateway.v1.MailPreviewR\apreview\"\x13\n" +
 	"\x11GetMailingRequest\"\x15\n" +
 	"\x13PauseMailingRequest\"/\n" +
 	"\x14ResumeMailingRequest\x12\x17\n" +
@@ -2541,7 +2747,7 @@ const file_pinfold_gateway_v1_mail_proto_rawDesc = "" +
 	"invitation\x18\x02 \x01(\v2\x1c.pinfold.gateway.v1.MailTextR\n" +
 	"invitation\x128\n" +
 	"\breminder\x18\x03 \x01(\v2\x1c.pinfold.gateway.v1.MailTextR\breminder\"\x15\n" +
-	"\x13GetMailSetupRequest\"\xb2\x03\n" +
+	"\x13GetMailSetupRequest\"\x81\x04\n" +
 	"\tMailSetup\x126\n" +
 	"\x06server\x18\x01 \x01(\v2\x1e.pinfold.gateway.v1.MailServerR\x06server\x12%\n" +
 	"\x0eserver_version\x18\x02 \x01(\rR\rserverVersion\x12!\n" +
@@ -2551,7 +2757,9 @@ const file_pinfold_gateway_v1_mail_proto_rawDesc = "" +
 	"\aproblem\x18\x06 \x01(\v2\x1a.pinfold.gateway.v1.NoticeR\aproblem\x12<\n" +
 	"\bmessages\x18\a \x01(\v2 .pinfold.gateway.v1.MailMessagesR\bmessages\x12)\n" +
 	"\x10messages_version\x18\b \x01(\x04R\x0fmessagesVersion\x12<\n" +
-	"\bdefaults\x18\t \x03(\v2 .pinfold.gateway.v1.MailMessagesR\bdefaults\"\x85\x01\n" +
+	"\bdefaults\x18\t \x03(\v2 .pinfold.gateway.v1.MailMessagesR\bdefaults\x12M\n" +
+	"\x14announcement_problem\x18\n" +
+	" \x01(\v2\x1a.pinfold.gateway.v1.NoticeR\x13announcementProblem\"\x85\x01\n" +
 	"\x15SaveMailServerRequest\x126\n" +
 	"\x06server\x18\x01 \x01(\v2\x1e.pinfold.gateway.v1.MailServerR\x06server\x12\x1a\n" +
 	"\bpassword\x18\x02 \x01(\tR\bpassword\x12\x18\n" +
@@ -2597,7 +2805,7 @@ const file_pinfold_gateway_v1_mail_proto_rawDesc = "" +
 	"\x19MAILING_STATE_UNSPECIFIED\x10\x00\x12\x19\n" +
 	"\x15MAILING_STATE_RUNNING\x10\x01\x12\x18\n" +
 	"\x14MAILING_STATE_PAUSED\x10\x02\x12\x16\n" +
-	"\x12MAILING_STATE_DONE\x10\x032\xec\a\n" +
+	"\x12MAILING_STATE_DONE\x10\x032\xd5\b\n" +
 	"\vMailService\x12]\n" +
 	"\fGetMailSetup\x12'.pinfold.gateway.v1.GetMailSetupRequest\x1a\x1d.pinfold.gateway.v1.MailSetup\"\x05\xa2\x94%\x01\n" +
 	"\x12a\n" +
@@ -2610,6 +2818,8 @@ const file_pinfold_gateway_v1_mail_proto_rawDesc = "" +
 	"\x0fCountRecipients\x12*.pinfold.gateway.v1.CountRecipientsRequest\x1a+.pinfold.gateway.v1.CountRecipientsResponse\"\x05\xa2\x94%\x01\n" +
 	"\x12_\n" +
 	"\fStartMailing\x12'.pinfold.gateway.v1.StartMailingRequest\x1a\x1f.pinfold.gateway.v1.MailingPlan\"\x05\xa2\x94%\x01\n" +
+	"\x12g\n" +
+	"\x10MailAnnouncement\x12+.pinfold.gateway.v1.MailAnnouncementRequest\x1a\x1f.pinfold.gateway.v1.MailingPlan\"\x05\xa2\x94%\x01\n" +
 	"\x12W\n" +
 	"\n" +
 	"GetMailing\x12%.pinfold.gateway.v1.GetMailingRequest\x1a\x1b.pinfold.gateway.v1.Mailing\"\x05\xa2\x94%\x01\n" +
@@ -2622,87 +2832,93 @@ const file_pinfold_gateway_v1_mail_proto_rawDesc = "" +
 	"B,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
 
 var file_pinfold_gateway_v1_mail_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_pinfold_gateway_v1_mail_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
+var file_pinfold_gateway_v1_mail_proto_msgTypes = make([]protoimpl.MessageInfo, 24)
 var file_pinfold_gateway_v1_mail_proto_goTypes = []any{
 	(MailingState)(0),               // 0: pinfold.gateway.v1.MailingState
 	(*MailMessage)(nil),             // 1: pinfold.gateway.v1.MailMessage
 	(*MailingOptions)(nil),          // 2: pinfold.gateway.v1.MailingOptions
 	(*Mailing)(nil),                 // 3: pinfold.gateway.v1.Mailing
-	(*StartMailingRequest)(nil),     // 4: pinfold.gateway.v1.StartMailingRequest
-	(*MailingPlan)(nil),             // 5: pinfold.gateway.v1.MailingPlan
-	(*GetMailingRequest)(nil),       // 6: pinfold.gateway.v1.GetMailingRequest
-	(*PauseMailingRequest)(nil),     // 7: pinfold.gateway.v1.PauseMailingRequest
-	(*ResumeMailingRequest)(nil),    // 8: pinfold.gateway.v1.ResumeMailingRequest
-	(*SendTestMailRequest)(nil),     // 9: pinfold.gateway.v1.SendTestMailRequest
-	(*SendTestMailResponse)(nil),    // 10: pinfold.gateway.v1.SendTestMailResponse
-	(*MailServer)(nil),              // 11: pinfold.gateway.v1.MailServer
-	(*MailText)(nil),                // 12: pinfold.gateway.v1.MailText
-	(*MailMessages)(nil),            // 13: pinfold.gateway.v1.MailMessages
-	(*GetMailSetupRequest)(nil),     // 14: pinfold.gateway.v1.GetMailSetupRequest
-	(*MailSetup)(nil),               // 15: pinfold.gateway.v1.MailSetup
-	(*SaveMailServerRequest)(nil),   // 16: pinfold.gateway.v1.SaveMailServerRequest
-	(*SaveMailMessagesRequest)(nil), // 17: pinfold.gateway.v1.SaveMailMessagesRequest
-	(*PreviewMailRequest)(nil),      // 18: pinfold.gateway.v1.PreviewMailRequest
-	(*MailPreview)(nil),             // 19: pinfold.gateway.v1.MailPreview
-	(*MailParagraph)(nil),           // 20: pinfold.gateway.v1.MailParagraph
-	(*MailSpan)(nil),                // 21: pinfold.gateway.v1.MailSpan
-	(*CountRecipientsRequest)(nil),  // 22: pinfold.gateway.v1.CountRecipientsRequest
-	(*CountRecipientsResponse)(nil), // 23: pinfold.gateway.v1.CountRecipientsResponse
-	(*GuestSelection)(nil),          // 24: pinfold.gateway.v1.GuestSelection
-	(*Notice)(nil),                  // 25: pinfold.gateway.v1.Notice
-	(*Guest)(nil),                   // 26: pinfold.gateway.v1.Guest
+	(*MailAnnouncementRequest)(nil), // 4: pinfold.gateway.v1.MailAnnouncementRequest
+	(*StartMailingRequest)(nil),     // 5: pinfold.gateway.v1.StartMailingRequest
+	(*MailingPlan)(nil),             // 6: pinfold.gateway.v1.MailingPlan
+	(*GetMailingRequest)(nil),       // 7: pinfold.gateway.v1.GetMailingRequest
+	(*PauseMailingRequest)(nil),     // 8: pinfold.gateway.v1.PauseMailingRequest
+	(*ResumeMailingRequest)(nil),    // 9: pinfold.gateway.v1.ResumeMailingRequest
+	(*SendTestMailRequest)(nil),     // 10: pinfold.gateway.v1.SendTestMailRequest
+	(*SendTestMailResponse)(nil),    // 11: pinfold.gateway.v1.SendTestMailResponse
+	(*MailServer)(nil),              // 12: pinfold.gateway.v1.MailServer
+	(*MailText)(nil),                // 13: pinfold.gateway.v1.MailText
+	(*MailMessages)(nil),            // 14: pinfold.gateway.v1.MailMessages
+	(*GetMailSetupRequest)(nil),     // 15: pinfold.gateway.v1.GetMailSetupRequest
+	(*MailSetup)(nil),               // 16: pinfold.gateway.v1.MailSetup
+	(*SaveMailServerRequest)(nil),   // 17: pinfold.gateway.v1.SaveMailServerRequest
+	(*SaveMailMessagesRequest)(nil), // 18: pinfold.gateway.v1.SaveMailMessagesRequest
+	(*PreviewMailRequest)(nil),      // 19: pinfold.gateway.v1.PreviewMailRequest
+	(*MailPreview)(nil),             // 20: pinfold.gateway.v1.MailPreview
+	(*MailParagraph)(nil),           // 21: pinfold.gateway.v1.MailParagraph
+	(*MailSpan)(nil),                // 22: pinfold.gateway.v1.MailSpan
+	(*CountRecipientsRequest)(nil),  // 23: pinfold.gateway.v1.CountRecipientsRequest
+	(*CountRecipientsResponse)(nil), // 24: pinfold.gateway.v1.CountRecipientsResponse
+	(*GuestSelection)(nil),          // 25: pinfold.gateway.v1.GuestSelection
+	(*Notice)(nil),                  // 26: pinfold.gateway.v1.Notice
+	(*Guest)(nil),                   // 27: pinfold.gateway.v1.Guest
 }
 var file_pinfold_gateway_v1_mail_proto_depIdxs = []int32{
 	1,  // 0: pinfold.gateway.v1.MailingOptions.message:type_name -> pinfold.gateway.v1.MailMessage
-	24, // 1: pinfold.gateway.v1.MailingOptions.selection:type_name -> pinfold.gateway.v1.GuestSelection
+	25, // 1: pinfold.gateway.v1.MailingOptions.selection:type_name -> pinfold.gateway.v1.GuestSelection
 	0,  // 2: pinfold.gateway.v1.Mailing.state:type_name -> pinfold.gateway.v1.MailingState
 	2,  // 3: pinfold.gateway.v1.Mailing.options:type_name -> pinfold.gateway.v1.MailingOptions
-	25, // 4: pinfold.gateway.v1.Mailing.problem:type_name -> pinfold.gateway.v1.Notice
-	2,  // 5: pinfold.gateway.v1.StartMailingRequest.options:type_name -> pinfold.gateway.v1.MailingOptions
-	3,  // 6: pinfold.gateway.v1.MailingPlan.mailing:type_name -> pinfold.gateway.v1.Mailing
-	26, // 7: pinfold.gateway.v1.MailingPlan.recipients:type_name -> pinfold.gateway.v1.Guest
-	25, // 8: pinfold.gateway.v1.MailingPlan.notices:type_name -> pinfold.gateway.v1.Notice
-	1,  // 9: pinfold.gateway.v1.SendTestMailRequest.message:type_name -> pinfold.gateway.v1.MailMessage
-	25, // 10: pinfold.gateway.v1.SendTestMailResponse.problem:type_name -> pinfold.gateway.v1.Notice
-	25, // 11: pinfold.gateway.v1.SendTestMailResponse.notices:type_name -> pinfold.gateway.v1.Notice
-	12, // 12: pinfold.gateway.v1.MailMessages.invitation:type_name -> pinfold.gateway.v1.MailText
-	12, // 13: pinfold.gateway.v1.MailMessages.reminder:type_name -> pinfold.gateway.v1.MailText
-	11, // 14: pinfold.gateway.v1.MailSetup.server:type_name -> pinfold.gateway.v1.MailServer
-	25, // 15: pinfold.gateway.v1.MailSetup.problem:type_name -> pinfold.gateway.v1.Notice
-	13, // 16: pinfold.gateway.v1.MailSetup.messages:type_name -> pinfold.gateway.v1.MailMessages
-	13, // 17: pinfold.gateway.v1.MailSetup.defaults:type_name -> pinfold.gateway.v1.MailMessages
-	11, // 18: pinfold.gateway.v1.SaveMailServerRequest.server:type_name -> pinfold.gateway.v1.MailServer
-	13, // 19: pinfold.gateway.v1.SaveMailMessagesRequest.messages:type_name -> pinfold.gateway.v1.MailMessages
-	13, // 20: pinfold.gateway.v1.PreviewMailRequest.messages:type_name -> pinfold.gateway.v1.MailMessages
-	20, // 21: pinfold.gateway.v1.MailPreview.before:type_name -> pinfold.gateway.v1.MailParagraph
-	20, // 22: pinfold.gateway.v1.MailPreview.after:type_name -> pinfold.gateway.v1.MailParagraph
-	21, // 23: pinfold.gateway.v1.MailParagraph.spans:type_name -> pinfold.gateway.v1.MailSpan
-	24, // 24: pinfold.gateway.v1.CountRecipientsRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
-	14, // 25: pinfold.gateway.v1.MailService.GetMailSetup:input_type -> pinfold.gateway.v1.GetMailSetupRequest
-	16, // 26: pinfold.gateway.v1.MailService.SaveMailServer:input_type -> pinfold.gateway.v1.SaveMailServerRequest
-	17, // 27: pinfold.gateway.v1.MailService.SaveMailMessages:input_type -> pinfold.gateway.v1.SaveMailMessagesRequest
-	18, // 28: pinfold.gateway.v1.MailService.PreviewMail:input_type -> pinfold.gateway.v1.PreviewMailRequest
-	22, // 29: pinfold.gateway.v1.MailService.CountRecipients:input_type -> pinfold.gateway.v1.CountRecipientsRequest
-	4,  // 30: pinfold.gateway.v1.MailService.StartMailing:input_type -> pinfold.gateway.v1.StartMailingRequest
-	6,  // 31: pinfold.gateway.v1.MailService.GetMailing:input_type -> pinfold.gateway.v1.GetMailingRequest
-	7,  // 32: pinfold.gateway.v1.MailService.PauseMailing:input_type -> pinfold.gateway.v1.PauseMailingRequest
-	8,  // 33: pinfold.gateway.v1.MailService.ResumeMailing:input_type -> pinfold.gateway.v1.ResumeMailingRequest
-	9,  // 34: pinfold.gateway.v1.MailService.SendTestMail:input_type -> pinfold.gateway.v1.SendTestMailRequest
-	15, // 35: pinfold.gateway.v1.MailService.GetMailSetup:output_type -> pinfold.gateway.v1.MailSetup
-	15, // 36: pinfold.gateway.v1.MailService.SaveMailServer:output_type -> pinfold.gateway.v1.MailSetup
-	15, // 37: pinfold.gateway.v1.MailService.SaveMailMessages:output_type -> pinfold.gateway.v1.MailSetup
-	19, // 38: pinfold.gateway.v1.MailService.PreviewMail:output_type -> pinfold.gateway.v1.MailPreview
-	23, // 39: pinfold.gateway.v1.MailService.CountRecipients:output_type -> pinfold.gateway.v1.CountRecipientsResponse
-	5,  // 40: pinfold.gateway.v1.MailService.StartMailing:output_type -> pinfold.gateway.v1.MailingPlan
-	3,  // 41: pinfold.gateway.v1.MailService.GetMailing:output_type -> pinfold.gateway.v1.Mailing
-	3,  // 42: pinfold.gateway.v1.MailService.PauseMailing:output_type -> pinfold.gateway.v1.Mailing
-	5,  // 43: pinfold.gateway.v1.MailService.ResumeMailing:output_type -> pinfold.gateway.v1.MailingPlan
-	10, // 44: pinfold.gateway.v1.MailService.SendTestMail:output_type -> pinfold.gateway.v1.SendTestMailResponse
-	35, // [35:45] is the sub-list for method output_type
-	25, // [25:35] is the sub-list for method input_type
-	25, // [25:25] is the sub-list for extension type_name
-	25, // [25:25] is the sub-list for extension extendee
-	0,  // [0:25] is the sub-list for field type_name
+	26, // 4: pinfold.gateway.v1.Mailing.problem:type_name -> pinfold.gateway.v1.Notice
+	25, // 5: pinfold.gateway.v1.MailAnnouncementRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
+	2,  // 6: pinfold.gateway.v1.StartMailingRequest.options:type_name -> pinfold.gateway.v1.MailingOptions
+	3,  // 7: pinfold.gateway.v1.MailingPlan.mailing:type_name -> pinfold.gateway.v1.Mailing
+	27, // 8: pinfold.gateway.v1.MailingPlan.recipients:type_name -> pinfold.gateway.v1.Guest
+	26, // 9: pinfold.gateway.v1.MailingPlan.notices:type_name -> pinfold.gateway.v1.Notice
+	20, // 10: pinfold.gateway.v1.MailingPlan.preview:type_name -> pinfold.gateway.v1.MailPreview
+	1,  // 11: pinfold.gateway.v1.SendTestMailRequest.message:type_name -> pinfold.gateway.v1.MailMessage
+	26, // 12: pinfold.gateway.v1.SendTestMailResponse.problem:type_name -> pinfold.gateway.v1.Notice
+	26, // 13: pinfold.gateway.v1.SendTestMailResponse.notices:type_name -> pinfold.gateway.v1.Notice
+	13, // 14: pinfold.gateway.v1.MailMessages.invitation:type_name -> pinfold.gateway.v1.MailText
+	13, // 15: pinfold.gateway.v1.MailMessages.reminder:type_name -> pinfold.gateway.v1.MailText
+	12, // 16: pinfold.gateway.v1.MailSetup.server:type_name -> pinfold.gateway.v1.MailServer
+	26, // 17: pinfold.gateway.v1.MailSetup.problem:type_name -> pinfold.gateway.v1.Notice
+	14, // 18: pinfold.gateway.v1.MailSetup.messages:type_name -> pinfold.gateway.v1.MailMessages
+	14, // 19: pinfold.gateway.v1.MailSetup.defaults:type_name -> pinfold.gateway.v1.MailMessages
+	26, // 20: pinfold.gateway.v1.MailSetup.announcement_problem:type_name -> pinfold.gateway.v1.Notice
+	12, // 21: pinfold.gateway.v1.SaveMailServerRequest.server:type_name -> pinfold.gateway.v1.MailServer
+	14, // 22: pinfold.gateway.v1.SaveMailMessagesRequest.messages:type_name -> pinfold.gateway.v1.MailMessages
+	14, // 23: pinfold.gateway.v1.PreviewMailRequest.messages:type_name -> pinfold.gateway.v1.MailMessages
+	21, // 24: pinfold.gateway.v1.MailPreview.before:type_name -> pinfold.gateway.v1.MailParagraph
+	21, // 25: pinfold.gateway.v1.MailPreview.after:type_name -> pinfold.gateway.v1.MailParagraph
+	22, // 26: pinfold.gateway.v1.MailParagraph.spans:type_name -> pinfold.gateway.v1.MailSpan
+	25, // 27: pinfold.gateway.v1.CountRecipientsRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
+	15, // 28: pinfold.gateway.v1.MailService.GetMailSetup:input_type -> pinfold.gateway.v1.GetMailSetupRequest
+	17, // 29: pinfold.gateway.v1.MailService.SaveMailServer:input_type -> pinfold.gateway.v1.SaveMailServerRequest
+	18, // 30: pinfold.gateway.v1.MailService.SaveMailMessages:input_type -> pinfold.gateway.v1.SaveMailMessagesRequest
+	19, // 31: pinfold.gateway.v1.MailService.PreviewMail:input_type -> pinfold.gateway.v1.PreviewMailRequest
+	23, // 32: pinfold.gateway.v1.MailService.CountRecipients:input_type -> pinfold.gateway.v1.CountRecipientsRequest
+	5,  // 33: pinfold.gateway.v1.MailService.StartMailing:input_type -> pinfold.gateway.v1.StartMailingRequest
+	4,  // 34: pinfold.gateway.v1.MailService.MailAnnouncement:input_type -> pinfold.gateway.v1.MailAnnouncementRequest
+	7,  // 35: pinfold.gateway.v1.MailService.GetMailing:input_type -> pinfold.gateway.v1.GetMailingRequest
+	8,  // 36: pinfold.gateway.v1.MailService.PauseMailing:input_type -> pinfold.gateway.v1.PauseMailingRequest
+	9,  // 37: pinfold.gateway.v1.MailService.ResumeMailing:input_type -> pinfold.gateway.v1.ResumeMailingRequest
+	10, // 38: pinfold.gateway.v1.MailService.SendTestMail:input_type -> pinfold.gateway.v1.SendTestMailRequest
+	16, // 39: pinfold.gateway.v1.MailService.GetMailSetup:output_type -> pinfold.gateway.v1.MailSetup
+	16, // 40: pinfold.gateway.v1.MailService.SaveMailServer:output_type -> pinfold.gateway.v1.MailSetup
+	16, // 41: pinfold.gateway.v1.MailService.SaveMailMessages:output_type -> pinfold.gateway.v1.MailSetup
+	20, // 42: pinfold.gateway.v1.MailService.PreviewMail:output_type -> pinfold.gateway.v1.MailPreview
+	24, // 43: pinfold.gateway.v1.MailService.CountRecipients:output_type -> pinfold.gateway.v1.CountRecipientsResponse
+	6,  // 44: pinfold.gateway.v1.MailService.StartMailing:output_type -> pinfold.gateway.v1.MailingPlan
+	6,  // 45: pinfold.gateway.v1.MailService.MailAnnouncement:output_type -> pinfold.gateway.v1.MailingPlan
+	3,  // 46: pinfold.gateway.v1.MailService.GetMailing:output_type -> pinfold.gateway.v1.Mailing
+	3,  // 47: pinfold.gateway.v1.MailService.PauseMailing:output_type -> pinfold.gateway.v1.Mailing
+	6,  // 48: pinfold.gateway.v1.MailService.ResumeMailing:output_type -> pinfold.gateway.v1.MailingPlan
+	11, // 49: pinfold.gateway.v1.MailService.SendTestMail:output_type -> pinfold.gateway.v1.SendTestMailResponse
+	39, // [39:50] is the sub-list for method output_type
+	28, // [28:39] is the sub-list for method input_type
+	28, // [28:28] is the sub-list for extension type_name
+	28, // [28:28] is the sub-list for extension extendee
+	0,  // [0:28] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_mail_proto_init() }
@@ -2718,7 +2934,7 @@ func file_pinfold_gateway_v1_mail_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_gateway_v1_mail_proto_rawDesc), len(file_pinfold_gateway_v1_mail_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   23,
+			NumMessages:   24,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

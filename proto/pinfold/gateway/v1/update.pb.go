@@ -143,7 +143,7 @@ type WatchUpdatesRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
 	// The topics to watch, named after the fields of `Update`: `face`, `awards`, `days`, `friends`, `requests`, `card`,
-	// `design`, `account`, `games`, `brand` and `scans`. The default is all but `scans`.
+	// `design`, `account`, `games`, `brand`, `scans` and `announcements`. The default is all but the last two.
 	Topics []string
 	// The version of each topic that the app already has, from `Update.versions`. Versions are valid at every gateway.
 	Versions map[string]string
@@ -176,24 +176,25 @@ func (b0 WatchUpdatesRequest_builder) Build() *WatchUpdatesRequest {
 
 // Update contains the topics that changed. An absent topic is unchanged, or cannot be read now and follows later.
 type Update struct {
-	state               protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Versions map[string]string      `protobuf:"bytes,1,rep,name=versions,proto3" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	xxx_hidden_Seq      uint64                 `protobuf:"varint,2,opt,name=seq,proto3"`
-	xxx_hidden_Epoch    uint32                 `protobuf:"varint,3,opt,name=epoch,proto3"`
-	xxx_hidden_TimeMs   int64                  `protobuf:"varint,4,opt,name=time_ms,json=timeMs,proto3"`
-	xxx_hidden_Face     *Face                  `protobuf:"bytes,5,opt,name=face,proto3"`
-	xxx_hidden_Awards   *v1.GetAwardsResponse  `protobuf:"bytes,6,opt,name=awards,proto3"`
-	xxx_hidden_Days     *v11.ListDaysResponse  `protobuf:"bytes,7,opt,name=days,proto3"`
-	xxx_hidden_Friends  *FriendChanges         `protobuf:"bytes,8,opt,name=friends,proto3"`
-	xxx_hidden_Requests *RequestChanges        `protobuf:"bytes,9,opt,name=requests,proto3"`
-	xxx_hidden_Card     *MyCard                `protobuf:"bytes,10,opt,name=card,proto3"`
-	xxx_hidden_Account  *AccountState          `protobuf:"bytes,11,opt,name=account,proto3"`
-	xxx_hidden_Games    *GetGamesResponse      `protobuf:"bytes,12,opt,name=games,proto3"`
-	xxx_hidden_Brand    *BrandChange           `protobuf:"bytes,13,opt,name=brand,proto3"`
-	xxx_hidden_Design   *MyDesign              `protobuf:"bytes,14,opt,name=design,proto3"`
-	xxx_hidden_Scans    *ListScansResponse     `protobuf:"bytes,15,opt,name=scans,proto3"`
-	unknownFields       protoimpl.UnknownFields
-	sizeCache           protoimpl.SizeCache
+	state                    protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Versions      map[string]string      `protobuf:"bytes,1,rep,name=versions,proto3" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	xxx_hidden_Seq           uint64                 `protobuf:"varint,2,opt,name=seq,proto3"`
+	xxx_hidden_Epoch         uint32                 `protobuf:"varint,3,opt,name=epoch,proto3"`
+	xxx_hidden_TimeMs        int64                  `protobuf:"varint,4,opt,name=time_ms,json=timeMs,proto3"`
+	xxx_hidden_Face          *Face                  `protobuf:"bytes,5,opt,name=face,proto3"`
+	xxx_hidden_Awards        *v1.GetAwardsResponse  `protobuf:"bytes,6,opt,name=awards,proto3"`
+	xxx_hidden_Days          *v11.ListDaysResponse  `protobuf:"bytes,7,opt,name=days,proto3"`
+	xxx_hidden_Friends       *FriendChanges         `protobuf:"bytes,8,opt,name=friends,proto3"`
+	xxx_hidden_Requests      *RequestChanges        `protobuf:"bytes,9,opt,name=requests,proto3"`
+	xxx_hidden_Card          *MyCard                `protobuf:"bytes,10,opt,name=card,proto3"`
+	xxx_hidden_Account       *AccountState          `protobuf:"bytes,11,opt,name=account,proto3"`
+	xxx_hidden_Games         *GetGamesResponse      `protobuf:"bytes,12,opt,name=games,proto3"`
+	xxx_hidden_Brand         *BrandChange           `protobuf:"bytes,13,opt,name=brand,proto3"`
+	xxx_hidden_Design        *MyDesign              `protobuf:"bytes,14,opt,name=design,proto3"`
+	xxx_hidden_Scans         *ListScansResponse     `protobuf:"bytes,15,opt,name=scans,proto3"`
+	xxx_hidden_Announcements *AnnouncementChanges   `protobuf:"bytes,16,opt,name=announcements,proto3"`
+	unknownFields            protoimpl.UnknownFields
+	sizeCache                protoimpl.SizeCache
 }
 
 func (x *Update) Reset() {
@@ -326,6 +327,13 @@ func (x *Update) GetScans() *ListScansResponse {
 	return nil
 }
 
+func (x *Update) GetAnnouncements() *AnnouncementChanges {
+	if x != nil {
+		return x.xxx_hidden_Announcements
+	}
+	return nil
+}
+
 func (x *Update) SetVersions(v map[string]string) {
 	x.xxx_hidden_Versions = v
 }
@@ -384,6 +392,10 @@ func (x *Update) SetDesign(v *MyDesign) {
 
 func (x *Update) SetScans(v *ListScansResponse) {
 	x.xxx_hidden_Scans = v
+}
+
+func (x *Update) SetAnnouncements(v *AnnouncementChanges) {
+	x.xxx_hidden_Announcements = v
 }
 
 func (x *Update) HasFace() bool {
@@ -463,6 +475,13 @@ func (x *Update) HasScans() bool {
 	return x.xxx_hidden_Scans != nil
 }
 
+func (x *Update) HasAnnouncements() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Announcements != nil
+}
+
 func (x *Update) ClearFace() {
 	x.xxx_hidden_Face = nil
 }
@@ -507,6 +526,10 @@ func (x *Update) ClearScans() {
 	x.xxx_hidden_Scans = nil
 }
 
+func (x *Update) ClearAnnouncements() {
+	x.xxx_hidden_Announcements = nil
+}
+
 type Update_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -540,6 +563,8 @@ type Update_builder struct {
 	Design *MyDesign
 	// The people whom the wearer has scanned, as in `ListScans`.
 	Scans *ListScansResponse
+	// Changes to the organiser's announcements.
+	Announcements *AnnouncementChanges
 }
 
 func (b0 Update_builder) Build() *Update {
@@ -561,6 +586,7 @@ func (b0 Update_builder) Build() *Update {
 	x.xxx_hidden_Brand = b.Brand
 	x.xxx_hidden_Design = b.Design
 	x.xxx_hidden_Scans = b.Scans
+	x.xxx_hidden_Announcements = b.Announcements
 	return m0
 }
 
@@ -1081,7 +1107,7 @@ var File_pinfold_gateway_v1_update_proto protoreflect.FileDescriptor
 
 const file_pinfold_gateway_v1_update_proto_rawDesc = "" +
 	"\n" +
-	"\x1fpinfold/gateway/v1/update.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a pinfold/gateway/v1/account.proto\x1a\x1epinfold/gateway/v1/badge.proto\x1a#pinfold/gateway/v1/collection.proto\x1a\x1epinfold/gateway/v1/email.proto\x1a pinfold/gateway/v1/gateway.proto\x1a#pinfold/gateway/v1/invitation.proto\x1a#pinfold/gateway/v1/moderation.proto\x1a\x1bpinfold/gateway/v1/qr.proto\x1a\x1dpinfold/gateway/v1/scan.proto\x1a pinfold/rewards/v1/rewards.proto\x1a\x1cpinfold/steps/v1/steps.proto\x1a\x18pinfold/tap/v1/tap.proto\"\xf0\x02\n" +
+	"\x1fpinfold/gateway/v1/update.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a pinfold/gateway/v1/account.proto\x1a%pinfold/gateway/v1/announcement.proto\x1a\x1epinfold/gateway/v1/badge.proto\x1a#pinfold/gateway/v1/collection.proto\x1a\x1epinfold/gateway/v1/email.proto\x1a pinfold/gateway/v1/gateway.proto\x1a#pinfold/gateway/v1/invitation.proto\x1a#pinfold/gateway/v1/moderation.proto\x1a\x1bpinfold/gateway/v1/qr.proto\x1a\x1dpinfold/gateway/v1/scan.proto\x1a pinfold/rewards/v1/rewards.proto\x1a\x1cpinfold/steps/v1/steps.proto\x1a\x18pinfold/tap/v1/tap.proto\"\xf0\x02\n" +
 	"\x13WatchUpdatesRequest\x12\x16\n" +
 	"\x06topics\x18\x01 \x03(\tR\x06topics\x12Q\n" +
 	"\bversions\x18\x02 \x03(\v25.pinfold.gateway.v1.WatchUpdatesRequest.VersionsEntryR\bversions\x12\x17\n" +
@@ -1092,7 +1118,7 @@ const file_pinfold_gateway_v1_update_proto_rawDesc = "" +
 	"\x0eresume_friends\x18\a \x01(\bR\rresumeFriends\x1a;\n" +
 	"\rVersionsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xc0\x06\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x8f\a\n" +
 	"\x06Update\x12D\n" +
 	"\bversions\x18\x01 \x03(\v2(.pinfold.gateway.v1.Update.VersionsEntryR\bversions\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x14\n" +
@@ -1109,7 +1135,8 @@ const file_pinfold_gateway_v1_update_proto_rawDesc = "" +
 	"\x05games\x18\f \x01(\v2$.pinfold.gateway.v1.GetGamesResponseR\x05games\x125\n" +
 	"\x05brand\x18\r \x01(\v2\x1f.pinfold.gateway.v1.BrandChangeR\x05brand\x124\n" +
 	"\x06design\x18\x0e \x01(\v2\x1c.pinfold.gateway.v1.MyDesignR\x06design\x12;\n" +
-	"\x05scans\x18\x0f \x01(\v2%.pinfold.gateway.v1.ListScansResponseR\x05scans\x1a;\n" +
+	"\x05scans\x18\x0f \x01(\v2%.pinfold.gateway.v1.ListScansResponseR\x05scans\x12M\n" +
+	"\rannouncements\x18\x10 \x01(\v2'.pinfold.gateway.v1.AnnouncementChangesR\rannouncements\x1a;\n" +
 	"\rVersionsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xae\x01\n" +
@@ -1158,16 +1185,17 @@ var file_pinfold_gateway_v1_update_proto_goTypes = []any{
 	(*GetGamesResponse)(nil),     // 12: pinfold.gateway.v1.GetGamesResponse
 	(*MyDesign)(nil),             // 13: pinfold.gateway.v1.MyDesign
 	(*ListScansResponse)(nil),    // 14: pinfold.gateway.v1.ListScansResponse
-	(*v12.Friend)(nil),           // 15: pinfold.tap.v1.Friend
-	(*TapRequest)(nil),           // 16: pinfold.gateway.v1.TapRequest
-	(*AccountPin)(nil),           // 17: pinfold.gateway.v1.AccountPin
-	(*SessionInfo)(nil),          // 18: pinfold.gateway.v1.SessionInfo
-	(*Act)(nil),                  // 19: pinfold.gateway.v1.Act
-	(*Pair)(nil),                 // 20: pinfold.gateway.v1.Pair
-	(*Attendee)(nil),             // 21: pinfold.gateway.v1.Attendee
-	(*Badge)(nil),                // 22: pinfold.gateway.v1.Badge
-	(Restriction)(0),             // 23: pinfold.gateway.v1.Restriction
-	(*EmailState)(nil),           // 24: pinfold.gateway.v1.EmailState
+	(*AnnouncementChanges)(nil),  // 15: pinfold.gateway.v1.AnnouncementChanges
+	(*v12.Friend)(nil),           // 16: pinfold.tap.v1.Friend
+	(*TapRequest)(nil),           // 17: pinfold.gateway.v1.TapRequest
+	(*AccountPin)(nil),           // 18: pinfold.gateway.v1.AccountPin
+	(*SessionInfo)(nil),          // 19: pinfold.gateway.v1.SessionInfo
+	(*Act)(nil),                  // 20: pinfold.gateway.v1.Act
+	(*Pair)(nil),                 // 21: pinfold.gateway.v1.Pair
+	(*Attendee)(nil),             // 22: pinfold.gateway.v1.Attendee
+	(*Badge)(nil),                // 23: pinfold.gateway.v1.Badge
+	(Restriction)(0),             // 24: pinfold.gateway.v1.Restriction
+	(*EmailState)(nil),           // 25: pinfold.gateway.v1.EmailState
 }
 var file_pinfold_gateway_v1_update_proto_depIdxs = []int32{
 	6,  // 0: pinfold.gateway.v1.WatchUpdatesRequest.versions:type_name -> pinfold.gateway.v1.WatchUpdatesRequest.VersionsEntry
@@ -1183,23 +1211,24 @@ var file_pinfold_gateway_v1_update_proto_depIdxs = []int32{
 	5,  // 10: pinfold.gateway.v1.Update.brand:type_name -> pinfold.gateway.v1.BrandChange
 	13, // 11: pinfold.gateway.v1.Update.design:type_name -> pinfold.gateway.v1.MyDesign
 	14, // 12: pinfold.gateway.v1.Update.scans:type_name -> pinfold.gateway.v1.ListScansResponse
-	15, // 13: pinfold.gateway.v1.FriendChanges.changed:type_name -> pinfold.tap.v1.Friend
-	16, // 14: pinfold.gateway.v1.RequestChanges.changed:type_name -> pinfold.gateway.v1.TapRequest
-	17, // 15: pinfold.gateway.v1.AccountState.pins:type_name -> pinfold.gateway.v1.AccountPin
-	18, // 16: pinfold.gateway.v1.AccountState.sessions:type_name -> pinfold.gateway.v1.SessionInfo
-	19, // 17: pinfold.gateway.v1.AccountState.acts:type_name -> pinfold.gateway.v1.Act
-	20, // 18: pinfold.gateway.v1.AccountState.blocked:type_name -> pinfold.gateway.v1.Pair
-	21, // 19: pinfold.gateway.v1.AccountState.attendee:type_name -> pinfold.gateway.v1.Attendee
-	22, // 20: pinfold.gateway.v1.AccountState.badges:type_name -> pinfold.gateway.v1.Badge
-	23, // 21: pinfold.gateway.v1.AccountState.restriction:type_name -> pinfold.gateway.v1.Restriction
-	24, // 22: pinfold.gateway.v1.AccountState.email:type_name -> pinfold.gateway.v1.EmailState
-	0,  // 23: pinfold.gateway.v1.UpdateService.WatchUpdates:input_type -> pinfold.gateway.v1.WatchUpdatesRequest
-	1,  // 24: pinfold.gateway.v1.UpdateService.WatchUpdates:output_type -> pinfold.gateway.v1.Update
-	24, // [24:25] is the sub-list for method output_type
-	23, // [23:24] is the sub-list for method input_type
-	23, // [23:23] is the sub-list for extension type_name
-	23, // [23:23] is the sub-list for extension extendee
-	0,  // [0:23] is the sub-list for field type_name
+	15, // 13: pinfold.gateway.v1.Update.announcements:type_name -> pinfold.gateway.v1.AnnouncementChanges
+	16, // 14: pinfold.gateway.v1.FriendChanges.changed:type_name -> pinfold.tap.v1.Friend
+	17, // 15: pinfold.gateway.v1.RequestChanges.changed:type_name -> pinfold.gateway.v1.TapRequest
+	18, // 16: pinfold.gateway.v1.AccountState.pins:type_name -> pinfold.gateway.v1.AccountPin
+	19, // 17: pinfold.gateway.v1.AccountState.sessions:type_name -> pinfold.gateway.v1.SessionInfo
+	20, // 18: pinfold.gateway.v1.AccountState.acts:type_name -> pinfold.gateway.v1.Act
+	21, // 19: pinfold.gateway.v1.AccountState.blocked:type_name -> pinfold.gateway.v1.Pair
+	22, // 20: pinfold.gateway.v1.AccountState.attendee:type_name -> pinfold.gateway.v1.Attendee
+	23, // 21: pinfold.gateway.v1.AccountState.badges:type_name -> pinfold.gateway.v1.Badge
+	24, // 22: pinfold.gateway.v1.AccountState.restriction:type_name -> pinfold.gateway.v1.Restriction
+	25, // 23: pinfold.gateway.v1.AccountState.email:type_name -> pinfold.gateway.v1.EmailState
+	0,  // 24: pinfold.gateway.v1.UpdateService.WatchUpdates:input_type -> pinfold.gateway.v1.WatchUpdatesRequest
+	1,  // 25: pinfold.gateway.v1.UpdateService.WatchUpdates:output_type -> pinfold.gateway.v1.Update
+	25, // [25:26] is the sub-list for method output_type
+	24, // [24:25] is the sub-list for method input_type
+	24, // [24:24] is the sub-list for extension type_name
+	24, // [24:24] is the sub-list for extension extendee
+	0,  // [0:24] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_update_proto_init() }
@@ -1208,6 +1237,7 @@ func file_pinfold_gateway_v1_update_proto_init() {
 		return
 	}
 	file_pinfold_gateway_v1_account_proto_init()
+	file_pinfold_gateway_v1_announcement_proto_init()
 	file_pinfold_gateway_v1_badge_proto_init()
 	file_pinfold_gateway_v1_collection_proto_init()
 	file_pinfold_gateway_v1_email_proto_init()

@@ -69,19 +69,20 @@ func (b0 WatchWallRequest_builder) Build() *WatchWallRequest {
 // the display, process its `people` field first. You can process the remaining fields in any order. An update refers
 // only to people who were listed in `people`, either in the same update or in an earlier update.
 type WatchWallResponse struct {
-	state                  protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Time        int64                  `protobuf:"varint,1,opt,name=time,proto3"`
-	xxx_hidden_Anew        bool                   `protobuf:"varint,2,opt,name=anew,proto3"`
-	xxx_hidden_People      *[]*WallPerson         `protobuf:"bytes,3,rep,name=people,proto3"`
-	xxx_hidden_Gone        []uint32               `protobuf:"varint,4,rep,packed,name=gone,proto3"`
-	xxx_hidden_Friendships *[]*WallFriendship     `protobuf:"bytes,5,rep,name=friendships,proto3"`
-	xxx_hidden_Ended       *[]*WallFriendship     `protobuf:"bytes,6,rep,name=ended,proto3"`
-	xxx_hidden_Sparks      uint32                 `protobuf:"varint,7,opt,name=sparks,proto3"`
-	xxx_hidden_Totals      *WallTotals            `protobuf:"bytes,8,opt,name=totals,proto3"`
-	xxx_hidden_Leaders     *[]*WallPlace          `protobuf:"bytes,9,rep,name=leaders,proto3"`
-	xxx_hidden_Walkers     *WallWalkers           `protobuf:"bytes,10,opt,name=walkers,proto3"`
-	unknownFields          protoimpl.UnknownFields
-	sizeCache              protoimpl.SizeCache
+	state                   protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Time         int64                  `protobuf:"varint,1,opt,name=time,proto3"`
+	xxx_hidden_Anew         bool                   `protobuf:"varint,2,opt,name=anew,proto3"`
+	xxx_hidden_People       *[]*WallPerson         `protobuf:"bytes,3,rep,name=people,proto3"`
+	xxx_hidden_Gone         []uint32               `protobuf:"varint,4,rep,packed,name=gone,proto3"`
+	xxx_hidden_Friendships  *[]*WallFriendship     `protobuf:"bytes,5,rep,name=friendships,proto3"`
+	xxx_hidden_Ended        *[]*WallFriendship     `protobuf:"bytes,6,rep,name=ended,proto3"`
+	xxx_hidden_Sparks       uint32                 `protobuf:"varint,7,opt,name=sparks,proto3"`
+	xxx_hidden_Totals       *WallTotals            `protobuf:"bytes,8,opt,name=totals,proto3"`
+	xxx_hidden_Leaders      *[]*WallPlace          `protobuf:"bytes,9,rep,name=leaders,proto3"`
+	xxx_hidden_Walkers      *WallWalkers           `protobuf:"bytes,10,opt,name=walkers,proto3"`
+	xxx_hidden_Announcement *WallAnnouncement      `protobuf:"bytes,11,opt,name=announcement,proto3"`
+	unknownFields           protoimpl.UnknownFields
+	sizeCache               protoimpl.SizeCache
 }
 
 func (x *WatchWallResponse) Reset() {
@@ -187,6 +188,13 @@ func (x *WatchWallResponse) GetWalkers() *WallWalkers {
 	return nil
 }
 
+func (x *WatchWallResponse) GetAnnouncement() *WallAnnouncement {
+	if x != nil {
+		return x.xxx_hidden_Announcement
+	}
+	return nil
+}
+
 func (x *WatchWallResponse) SetTime(v int64) {
 	x.xxx_hidden_Time = v
 }
@@ -227,6 +235,10 @@ func (x *WatchWallResponse) SetWalkers(v *WallWalkers) {
 	x.xxx_hidden_Walkers = v
 }
 
+func (x *WatchWallResponse) SetAnnouncement(v *WallAnnouncement) {
+	x.xxx_hidden_Announcement = v
+}
+
 func (x *WatchWallResponse) HasTotals() bool {
 	if x == nil {
 		return false
@@ -241,12 +253,23 @@ func (x *WatchWallResponse) HasWalkers() bool {
 	return x.xxx_hidden_Walkers != nil
 }
 
+func (x *WatchWallResponse) HasAnnouncement() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Announcement != nil
+}
+
 func (x *WatchWallResponse) ClearTotals() {
 	x.xxx_hidden_Totals = nil
 }
 
 func (x *WatchWallResponse) ClearWalkers() {
 	x.xxx_hidden_Walkers = nil
+}
+
+func (x *WatchWallResponse) ClearAnnouncement() {
+	x.xxx_hidden_Announcement = nil
 }
 
 type WatchWallResponse_builder struct {
@@ -276,6 +299,8 @@ type WatchWallResponse_builder struct {
 	// The people with the most steps today. This field is absent if the list did not change, and is always absent in
 	// recorded replays.
 	Walkers *WallWalkers
+	// The organiser's announcement. This field is absent if it did not change, and is always absent in recorded replays.
+	Announcement *WallAnnouncement
 }
 
 func (b0 WatchWallResponse_builder) Build() *WatchWallResponse {
@@ -292,6 +317,66 @@ func (b0 WatchWallResponse_builder) Build() *WatchWallResponse {
 	x.xxx_hidden_Totals = b.Totals
 	x.xxx_hidden_Leaders = &b.Leaders
 	x.xxx_hidden_Walkers = b.Walkers
+	x.xxx_hidden_Announcement = b.Announcement
+	return m0
+}
+
+// WallAnnouncement is the announcement that the wall shows.
+type WallAnnouncement struct {
+	state           protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Text string                 `protobuf:"bytes,1,opt,name=text,proto3"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
+}
+
+func (x *WallAnnouncement) Reset() {
+	*x = WallAnnouncement{}
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *WallAnnouncement) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*WallAnnouncement) ProtoMessage() {}
+
+func (x *WallAnnouncement) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *WallAnnouncement) GetText() string {
+	if x != nil {
+		return x.xxx_hidden_Text
+	}
+	return ""
+}
+
+func (x *WallAnnouncement) SetText(v string) {
+	x.xxx_hidden_Text = v
+}
+
+type WallAnnouncement_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// Plain text, or empty if the wall no longer shows an announcement.
+	Text string
+}
+
+func (b0 WallAnnouncement_builder) Build() *WallAnnouncement {
+	m0 := &WallAnnouncement{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Text = b.Text
 	return m0
 }
 
@@ -312,7 +397,7 @@ type WallPerson struct {
 
 func (x *WallPerson) Reset() {
 	*x = WallPerson{}
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[2]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -324,7 +409,7 @@ func (x *WallPerson) String() string {
 func (*WallPerson) ProtoMessage() {}
 
 func (x *WallPerson) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[2]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -484,7 +569,7 @@ type WallFriendship struct {
 
 func (x *WallFriendship) Reset() {
 	*x = WallFriendship{}
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[3]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -496,7 +581,7 @@ func (x *WallFriendship) String() string {
 func (*WallFriendship) ProtoMessage() {}
 
 func (x *WallFriendship) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[3]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -575,7 +660,7 @@ type WallTotals struct {
 
 func (x *WallTotals) Reset() {
 	*x = WallTotals{}
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[4]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -587,7 +672,7 @@ func (x *WallTotals) String() string {
 func (*WallTotals) ProtoMessage() {}
 
 func (x *WallTotals) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[4]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -678,7 +763,7 @@ type WallPlace struct {
 
 func (x *WallPlace) Reset() {
 	*x = WallPlace{}
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[5]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -690,7 +775,7 @@ func (x *WallPlace) String() string {
 func (*WallPlace) ProtoMessage() {}
 
 func (x *WallPlace) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[5]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -765,7 +850,7 @@ type WallWalkers struct {
 
 func (x *WallWalkers) Reset() {
 	*x = WallWalkers{}
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[6]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -777,7 +862,7 @@ func (x *WallWalkers) String() string {
 func (*WallWalkers) ProtoMessage() {}
 
 func (x *WallWalkers) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[6]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -828,7 +913,7 @@ type WallWalker struct {
 
 func (x *WallWalker) Reset() {
 	*x = WallWalker{}
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[7]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -840,7 +925,7 @@ func (x *WallWalker) String() string {
 func (*WallWalker) ProtoMessage() {}
 
 func (x *WallWalker) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[7]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -915,7 +1000,7 @@ type ListConsentsRequest struct {
 
 func (x *ListConsentsRequest) Reset() {
 	*x = ListConsentsRequest{}
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[8]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -927,7 +1012,7 @@ func (x *ListConsentsRequest) String() string {
 func (*ListConsentsRequest) ProtoMessage() {}
 
 func (x *ListConsentsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[8]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -988,7 +1073,7 @@ type ListConsentsResponse struct {
 
 func (x *ListConsentsResponse) Reset() {
 	*x = ListConsentsResponse{}
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[9]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1000,7 +1085,7 @@ func (x *ListConsentsResponse) String() string {
 func (*ListConsentsResponse) ProtoMessage() {}
 
 func (x *ListConsentsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[9]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1067,7 +1152,7 @@ type Consent struct {
 
 func (x *Consent) Reset() {
 	*x = Consent{}
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[10]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1079,7 +1164,7 @@ func (x *Consent) String() string {
 func (*Consent) ProtoMessage() {}
 
 func (x *Consent) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[10]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1189,7 +1274,7 @@ var File_pinfold_gateway_v1_wall_proto protoreflect.FileDescriptor
 const file_pinfold_gateway_v1_wall_proto_rawDesc = "" +
 	"\n" +
 	"\x1dpinfold/gateway/v1/wall.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a\x1cpinfold/card/v1/design.proto\"\x12\n" +
-	"\x10WatchWallRequest\"\xcb\x03\n" +
+	"\x10WatchWallRequest\"\x95\x04\n" +
 	"\x11WatchWallResponse\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x03R\x04time\x12\x12\n" +
 	"\x04anew\x18\x02 \x01(\bR\x04anew\x126\n" +
@@ -1201,7 +1286,10 @@ const file_pinfold_gateway_v1_wall_proto_rawDesc = "" +
 	"\x06totals\x18\b \x01(\v2\x1e.pinfold.gateway.v1.WallTotalsR\x06totals\x127\n" +
 	"\aleaders\x18\t \x03(\v2\x1d.pinfold.gateway.v1.WallPlaceR\aleaders\x129\n" +
 	"\awalkers\x18\n" +
-	" \x01(\v2\x1f.pinfold.gateway.v1.WallWalkersR\awalkers\"\xf1\x01\n" +
+	" \x01(\v2\x1f.pinfold.gateway.v1.WallWalkersR\awalkers\x12H\n" +
+	"\fannouncement\x18\v \x01(\v2$.pinfold.gateway.v1.WallAnnouncementR\fannouncement\"&\n" +
+	"\x10WallAnnouncement\x12\x12\n" +
+	"\x04text\x18\x01 \x01(\tR\x04text\"\xf1\x01\n" +
 	"\n" +
 	"WallPerson\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12\x12\n" +
@@ -1252,41 +1340,43 @@ const file_pinfold_gateway_v1_wall_proto_rawDesc = "" +
 	"\tWatchWall\x12$.pinfold.gateway.v1.WatchWallRequest\x1a%.pinfold.gateway.v1.WatchWallResponse\"\x05\xa2\x94%\x01\x010\x01\x12h\n" +
 	"\fListConsents\x12'.pinfold.gateway.v1.ListConsentsRequest\x1a(.pinfold.gateway.v1.ListConsentsResponse\"\x05\xa2\x94%\x01\aB,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
 
-var file_pinfold_gateway_v1_wall_proto_msgTypes = make([]protoimpl.MessageInfo, 11)
+var file_pinfold_gateway_v1_wall_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
 var file_pinfold_gateway_v1_wall_proto_goTypes = []any{
 	(*WatchWallRequest)(nil),     // 0: pinfold.gateway.v1.WatchWallRequest
 	(*WatchWallResponse)(nil),    // 1: pinfold.gateway.v1.WatchWallResponse
-	(*WallPerson)(nil),           // 2: pinfold.gateway.v1.WallPerson
-	(*WallFriendship)(nil),       // 3: pinfold.gateway.v1.WallFriendship
-	(*WallTotals)(nil),           // 4: pinfold.gateway.v1.WallTotals
-	(*WallPlace)(nil),            // 5: pinfold.gateway.v1.WallPlace
-	(*WallWalkers)(nil),          // 6: pinfold.gateway.v1.WallWalkers
-	(*WallWalker)(nil),           // 7: pinfold.gateway.v1.WallWalker
-	(*ListConsentsRequest)(nil),  // 8: pinfold.gateway.v1.ListConsentsRequest
-	(*ListConsentsResponse)(nil), // 9: pinfold.gateway.v1.ListConsentsResponse
-	(*Consent)(nil),              // 10: pinfold.gateway.v1.Consent
-	(*v1.Design)(nil),            // 11: pinfold.card.v1.Design
+	(*WallAnnouncement)(nil),     // 2: pinfold.gateway.v1.WallAnnouncement
+	(*WallPerson)(nil),           // 3: pinfold.gateway.v1.WallPerson
+	(*WallFriendship)(nil),       // 4: pinfold.gateway.v1.WallFriendship
+	(*WallTotals)(nil),           // 5: pinfold.gateway.v1.WallTotals
+	(*WallPlace)(nil),            // 6: pinfold.gateway.v1.WallPlace
+	(*WallWalkers)(nil),          // 7: pinfold.gateway.v1.WallWalkers
+	(*WallWalker)(nil),           // 8: pinfold.gateway.v1.WallWalker
+	(*ListConsentsRequest)(nil),  // 9: pinfold.gateway.v1.ListConsentsRequest
+	(*ListConsentsResponse)(nil), // 10: pinfold.gateway.v1.ListConsentsResponse
+	(*Consent)(nil),              // 11: pinfold.gateway.v1.Consent
+	(*v1.Design)(nil),            // 12: pinfold.card.v1.Design
 }
 var file_pinfold_gateway_v1_wall_proto_depIdxs = []int32{
-	2,  // 0: pinfold.gateway.v1.WatchWallResponse.people:type_name -> pinfold.gateway.v1.WallPerson
-	3,  // 1: pinfold.gateway.v1.WatchWallResponse.friendships:type_name -> pinfold.gateway.v1.WallFriendship
-	3,  // 2: pinfold.gateway.v1.WatchWallResponse.ended:type_name -> pinfold.gateway.v1.WallFriendship
-	4,  // 3: pinfold.gateway.v1.WatchWallResponse.totals:type_name -> pinfold.gateway.v1.WallTotals
-	5,  // 4: pinfold.gateway.v1.WatchWallResponse.leaders:type_name -> pinfold.gateway.v1.WallPlace
-	6,  // 5: pinfold.gateway.v1.WatchWallResponse.walkers:type_name -> pinfold.gateway.v1.WallWalkers
-	11, // 6: pinfold.gateway.v1.WallPerson.design:type_name -> pinfold.card.v1.Design
-	7,  // 7: pinfold.gateway.v1.WallWalkers.places:type_name -> pinfold.gateway.v1.WallWalker
-	10, // 8: pinfold.gateway.v1.ListConsentsResponse.consents:type_name -> pinfold.gateway.v1.Consent
-	11, // 9: pinfold.gateway.v1.Consent.design:type_name -> pinfold.card.v1.Design
-	0,  // 10: pinfold.gateway.v1.WallService.WatchWall:input_type -> pinfold.gateway.v1.WatchWallRequest
-	8,  // 11: pinfold.gateway.v1.WallService.ListConsents:input_type -> pinfold.gateway.v1.ListConsentsRequest
-	1,  // 12: pinfold.gateway.v1.WallService.WatchWall:output_type -> pinfold.gateway.v1.WatchWallResponse
-	9,  // 13: pinfold.gateway.v1.WallService.ListConsents:output_type -> pinfold.gateway.v1.ListConsentsResponse
-	12, // [12:14] is the sub-list for method output_type
-	10, // [10:12] is the sub-list for method input_type
-	10, // [10:10] is the sub-list for extension type_name
-	10, // [10:10] is the sub-list for extension extendee
-	0,  // [0:10] is the sub-list for field type_name
+	3,  // 0: pinfold.gateway.v1.WatchWallResponse.people:type_name -> pinfold.gateway.v1.WallPerson
+	4,  // 1: pinfold.gateway.v1.WatchWallResponse.friendships:type_name -> pinfold.gateway.v1.WallFriendship
+	4,  // 2: pinfold.gateway.v1.WatchWallResponse.ended:type_name -> pinfold.gateway.v1.WallFriendship
+	5,  // 3: pinfold.gateway.v1.WatchWallResponse.totals:type_name -> pinfold.gateway.v1.WallTotals
+	6,  // 4: pinfold.gateway.v1.WatchWallResponse.leaders:type_name -> pinfold.gateway.v1.WallPlace
+	7,  // 5: pinfold.gateway.v1.WatchWallResponse.walkers:type_name -> pinfold.gateway.v1.WallWalkers
+	2,  // 6: pinfold.gateway.v1.WatchWallResponse.announcement:type_name -> pinfold.gateway.v1.WallAnnouncement
+	12, // 7: pinfold.gateway.v1.WallPerson.design:type_name -> pinfold.card.v1.Design
+	8,  // 8: pinfold.gateway.v1.WallWalkers.places:type_name -> pinfold.gateway.v1.WallWalker
+	11, // 9: pinfold.gateway.v1.ListConsentsResponse.consents:type_name -> pinfold.gateway.v1.Consent
+	12, // 10: pinfold.gateway.v1.Consent.design:type_name -> pinfold.card.v1.Design
+	0,  // 11: pinfold.gateway.v1.WallService.WatchWall:input_type -> pinfold.gateway.v1.WatchWallRequest
+	9,  // 12: pinfold.gateway.v1.WallService.ListConsents:input_type -> pinfold.gateway.v1.ListConsentsRequest
+	1,  // 13: pinfold.gateway.v1.WallService.WatchWall:output_type -> pinfold.gateway.v1.WatchWallResponse
+	10, // 14: pinfold.gateway.v1.WallService.ListConsents:output_type -> pinfold.gateway.v1.ListConsentsResponse
+	13, // [13:15] is the sub-list for method output_type
+	11, // [11:13] is the sub-list for method input_type
+	11, // [11:11] is the sub-list for extension type_name
+	11, // [11:11] is the sub-list for extension extendee
+	0,  // [0:11] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_wall_proto_init() }
@@ -1300,7 +1390,7 @@ func file_pinfold_gateway_v1_wall_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_gateway_v1_wall_proto_rawDesc), len(file_pinfold_gateway_v1_wall_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   11,
+			NumMessages:   12,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

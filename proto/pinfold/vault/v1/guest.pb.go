@@ -1067,16 +1067,18 @@ func (b0 GuestList_builder) Build() *GuestList {
 
 // Mailing is the encrypted content of the vault record `mailing`, which describes the latest mailing.
 type Mailing struct {
-	state              protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Id      uint64                 `protobuf:"fixed64,1,opt,name=id,proto3"`
-	xxx_hidden_Options *v1.MailingOptions     `protobuf:"bytes,2,opt,name=options,proto3"`
-	xxx_hidden_Ids     [][]byte               `protobuf:"bytes,3,rep,name=ids,proto3"`
-	xxx_hidden_State   v1.MailingState        `protobuf:"varint,4,opt,name=state,proto3,enum=pinfold.gateway.v1.MailingState"`
-	xxx_hidden_Problem *v1.Notice             `protobuf:"bytes,5,opt,name=problem,proto3"`
-	xxx_hidden_Started int64                  `protobuf:"varint,6,opt,name=started,proto3"`
-	xxx_hidden_Epoch   uint32                 `protobuf:"varint,7,opt,name=epoch,proto3"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	state                   protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Id           uint64                 `protobuf:"fixed64,1,opt,name=id,proto3"`
+	xxx_hidden_Options      *v1.MailingOptions     `protobuf:"bytes,2,opt,name=options,proto3"`
+	xxx_hidden_Ids          [][]byte               `protobuf:"bytes,3,rep,name=ids,proto3"`
+	xxx_hidden_State        v1.MailingState        `protobuf:"varint,4,opt,name=state,proto3,enum=pinfold.gateway.v1.MailingState"`
+	xxx_hidden_Problem      *v1.Notice             `protobuf:"bytes,5,opt,name=problem,proto3"`
+	xxx_hidden_Started      int64                  `protobuf:"varint,6,opt,name=started,proto3"`
+	xxx_hidden_Epoch        uint32                 `protobuf:"varint,7,opt,name=epoch,proto3"`
+	xxx_hidden_Nested       *Mailing               `protobuf:"bytes,8,opt,name=nested,proto3"`
+	xxx_hidden_Announcement string                 `protobuf:"bytes,9,opt,name=announcement,proto3"`
+	unknownFields           protoimpl.UnknownFields
+	sizeCache               protoimpl.SizeCache
 }
 
 func (x *Mailing) Reset() {
@@ -1153,6 +1155,20 @@ func (x *Mailing) GetEpoch() uint32 {
 	return 0
 }
 
+func (x *Mailing) GetNested() *Mailing {
+	if x != nil {
+		return x.xxx_hidden_Nested
+	}
+	return nil
+}
+
+func (x *Mailing) GetAnnouncement() string {
+	if x != nil {
+		return x.xxx_hidden_Announcement
+	}
+	return ""
+}
+
 func (x *Mailing) SetId(v uint64) {
 	x.xxx_hidden_Id = v
 }
@@ -1181,6 +1197,14 @@ func (x *Mailing) SetEpoch(v uint32) {
 	x.xxx_hidden_Epoch = v
 }
 
+func (x *Mailing) SetNested(v *Mailing) {
+	x.xxx_hidden_Nested = v
+}
+
+func (x *Mailing) SetAnnouncement(v string) {
+	x.xxx_hidden_Announcement = v
+}
+
 func (x *Mailing) HasOptions() bool {
 	if x == nil {
 		return false
@@ -1195,12 +1219,23 @@ func (x *Mailing) HasProblem() bool {
 	return x.xxx_hidden_Problem != nil
 }
 
+func (x *Mailing) HasNested() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Nested != nil
+}
+
 func (x *Mailing) ClearOptions() {
 	x.xxx_hidden_Options = nil
 }
 
 func (x *Mailing) ClearProblem() {
 	x.xxx_hidden_Problem = nil
+}
+
+func (x *Mailing) ClearNested() {
+	x.xxx_hidden_Nested = nil
 }
 
 type Mailing_builder struct {
@@ -1220,6 +1255,11 @@ type Mailing_builder struct {
 	Started int64
 	// The log's epoch when the mailing was started or resumed. A mailing of an earlier epoch does not run.
 	Epoch uint32
+	// The latest mailing, if it sends an announcement. Of the other fields, only `epoch` is then set, so that an earlier
+	// release sees no mailing instead of sending invitations.
+	Nested *Mailing
+	// In `nested`, the announcement's id.
+	Announcement string
 }
 
 func (b0 Mailing_builder) Build() *Mailing {
@@ -1233,6 +1273,8 @@ func (b0 Mailing_builder) Build() *Mailing {
 	x.xxx_hidden_Problem = b.Problem
 	x.xxx_hidden_Started = b.Started
 	x.xxx_hidden_Epoch = b.Epoch
+	x.xxx_hidden_Nested = b.Nested
+	x.xxx_hidden_Announcement = b.Announcement
 	return m0
 }
 
@@ -1436,7 +1478,7 @@ const file_pinfold_vault_v1_guest_proto_rawDesc = "" +
 	"\tGuestList\x121\n" +
 	"\x04list\x18\x01 \x01(\v2\x1d.pinfold.gateway.v1.GuestListR\x04list\x12\x18\n" +
 	"\acreator\x18\x02 \x01(\tR\acreator\x12A\n" +
-	"\rlatest_import\x18\x03 \x01(\v2\x1c.pinfold.vault.v1.ImportUndoR\flatestImport\"\x87\x02\n" +
+	"\rlatest_import\x18\x03 \x01(\v2\x1c.pinfold.vault.v1.ImportUndoR\flatestImport\"\xde\x02\n" +
 	"\aMailing\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x06R\x02id\x12<\n" +
 	"\aoptions\x18\x02 \x01(\v2\".pinfold.gateway.v1.MailingOptionsR\aoptions\x12\x10\n" +
@@ -1444,7 +1486,9 @@ const file_pinfold_vault_v1_guest_proto_rawDesc = "" +
 	"\x05state\x18\x04 \x01(\x0e2 .pinfold.gateway.v1.MailingStateR\x05state\x124\n" +
 	"\aproblem\x18\x05 \x01(\v2\x1a.pinfold.gateway.v1.NoticeR\aproblem\x12\x18\n" +
 	"\astarted\x18\x06 \x01(\x03R\astarted\x12\x14\n" +
-	"\x05epoch\x18\a \x01(\rR\x05epoch\"5\n" +
+	"\x05epoch\x18\a \x01(\rR\x05epoch\x121\n" +
+	"\x06nested\x18\b \x01(\v2\x19.pinfold.vault.v1.MailingR\x06nested\x12\"\n" +
+	"\fannouncement\x18\t \x01(\tR\fannouncement\"5\n" +
 	"\x05Lease\x12\x16\n" +
 	"\x06holder\x18\x01 \x01(\tR\x06holder\x12\x14\n" +
 	"\x05until\x18\x02 \x01(\x03R\x05until\"\x1c\n" +
@@ -1485,11 +1529,12 @@ var file_pinfold_vault_v1_guest_proto_depIdxs = []int32{
 	12, // 12: pinfold.vault.v1.Mailing.options:type_name -> pinfold.gateway.v1.MailingOptions
 	13, // 13: pinfold.vault.v1.Mailing.state:type_name -> pinfold.gateway.v1.MailingState
 	14, // 14: pinfold.vault.v1.Mailing.problem:type_name -> pinfold.gateway.v1.Notice
-	15, // [15:15] is the sub-list for method output_type
-	15, // [15:15] is the sub-list for method input_type
-	15, // [15:15] is the sub-list for extension type_name
-	15, // [15:15] is the sub-list for extension extendee
-	0,  // [0:15] is the sub-list for field type_name
+	5,  // 15: pinfold.vault.v1.Mailing.nested:type_name -> pinfold.vault.v1.Mailing
+	16, // [16:16] is the sub-list for method output_type
+	16, // [16:16] is the sub-list for method input_type
+	16, // [16:16] is the sub-list for extension type_name
+	16, // [16:16] is the sub-list for extension extendee
+	0,  // [0:16] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_vault_v1_guest_proto_init() }

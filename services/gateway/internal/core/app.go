@@ -94,7 +94,7 @@ func (a *App) Connect(end eventlog.Position, brandingDir string, mail mailing.Fl
 	a.Origins = pinorigin.NewFinder(a.Log, a.Barrier, a.Registration)
 	a.Poster = poster.New(poster.Options{GuestPins: a.GuestPins, Now: a.Now, Barrier: a.Barrier, Roster: a.Roster, Vault: a.Vault})
 	a.Guests = guestlist.New(guestlist.Options{URL: a.PublicURL, Now: a.Now, Logger: a.Logger, Barrier: a.Barrier, Vault: a.Vault})
-	a.Mail = eventmail.New(eventmail.Options{List: a.Guests, Look: a.Brand.Look, Flags: mail, Staff: a.Auth.Staff})
+	a.Mail = eventmail.New(eventmail.Options{List: a.Guests, Look: a.Brand.Look, Flags: mail, Staff: a.Auth.Staff, Runner: a.Runner})
 }
 
 func (a *App) folded() fact.Seq { return a.Runner.Progress().Seq }

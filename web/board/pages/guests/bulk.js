@@ -80,7 +80,7 @@ export function bulkBar(api, { changed, work }) {
 			remove.hidden = closed || n === total(counts, filters.joined);
 			const query = { selection: JSON.stringify(selection) };
 			[print.href, send.href] = [pageURL("print", query), pageURL("mail", query)];
-			send.hidden = closed || !counts.some(({ state, mail }) => state === "GUEST_STATE_READY" && mail !== "MAIL_STATE_NO_ADDRESS");
+			send.hidden = !counts.some(({ state, mail }) => state !== "GUEST_STATE_CANCELLED" && mail !== "MAIL_STATE_NO_ADDRESS");
 		},
 	};
 }

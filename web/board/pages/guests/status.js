@@ -69,6 +69,6 @@ export const mailingWarning = store => Object.assign(callout("warning", make("p"
 
 /** @param {import("../../store.js").Store} store */
 export function isMailing(store) {
-	const { state, options } = store.get("MailService/GetMailing") ?? {};
-	return state === "MAILING_STATE_RUNNING" && !options?.message?.round && !options?.selection?.ids.length;
+	const { state, options, announcement } = store.get("MailService/GetMailing") ?? {};
+	return state === "MAILING_STATE_RUNNING" && !announcement && !options?.message?.round && !options?.selection?.ids.length;
 }

@@ -3,7 +3,7 @@
 import { ask, button, fill, make } from "../../../lib/dom.js";
 import words from "../../../words/board/attendee-mail.js";
 import consoleWords from "../../../words/board/console.js";
-import { actions, callout, card, count } from "../../parts.js";
+import { actions, callout, card, count, more } from "../../parts.js";
 import { focusCard } from "../results/focus.js";
 import { fieldAtFault, mailCallout } from "./notices.js";
 
@@ -27,8 +27,9 @@ const lines = (mail, closed) => [
 /** @param {import("../../router.js").Board} board @param {{ focus: (problem: import("./notices.js").Notice) => void }} server */
 export function attendeesCard({ api, store }, server) {
 	const latest = () => store.get("AttendeeMailService/GetAttendeeMail");
-	const intro = make("p", { className: "quiet" }), notes = make("div", { className: "stack", role: "status" }), figures = make("ul", { className: "lines" });
-	const element = card(words.title, intro, notes, figures);
+	const finished = make("p", { className: "quiet" }, words.finished), intro = more("", make("p", {}, words.intro));
+	const notes = make("div", { className: "stack", role: "status" }), figures = make("ul", { className: "lines" });
+	const element = Object.assign(card(words.title, finished, notes, figures, intro), { ariaLabel: words.title }); // it can get the focus
 
 	async function retry() {
 		await api.call("AttendeeMailService/ResumeAttendeeMail");
@@ -52,13 +53,13 @@ export function attendeesCard({ api, store }, server) {
 
 	return {
 		element,
-		/** @param {boolean} closed */
-		render(closed) {
+		/** @param {boolean} closed @param {boolean} hasServer */
+		render(closed, hasServer) {
 			const mail = latest();
-			element.hidden = !mail;
+			element.hidden = !mail || !hasServer && !mail.finished && !mail.noticesChosen && !mail.contactsChosen;
 			if (!mail) return;
-			intro.textContent = mail.finished ? words.finished : words.intro;
-			figures.hidden = mail.finished;
+			figures.hidden = intro.hidden = mail.finished;
+			finished.hidden = !mail.finished;
 			const shown = closed ? undefined : store.get("MailService/GetMailing")?.problem?.code;
 			fill(notes, [mail.problem, mail.paused, closed, shown], () => drawNotes(mail, closed, shown));
 			fill(figures, [mail, closed], () => lines(mail, closed));

@@ -16,9 +16,12 @@ export function timeLeft({ remaining, options }) {
 	return own.about({ time: amount.toLocaleString(locale, { style: "unit", unit, unitDisplay: "long" }) });
 }
 
+/** The warning for a mailing that a new one would replace. @param {import("../../../lib/messages.js").Mailing | undefined} latest */
+export const replacesPaused = latest => latest?.state === "MAILING_STATE_PAUSED" ? [words.sending.replacesPaused({ n: latest.remaining })] : [];
+
 /**
  * @param {import("../../../lib/messages.js").MailingPlan} plan
- * @param {"invitation" | "reminder" | "resume"} action @param {string[]} warnings the page's own
+ * @param {"invitation" | "reminder" | "announcement" | "resume"} action @param {string[]} warnings the page's own
  * @returns {Promise<boolean>}
  */
 export async function confirmPlan({ mailing, recipients, notices }, action, warnings) {
@@ -28,7 +31,8 @@ export async function confirmPlan({ mailing, recipients, notices }, action, warn
 		total > 0 && make("details", { open: mayRepeat }, make("summary", {}, own.recipients), make("ul", {},
 			...recipients.map(({ attendee }) => make("li", {}, make("bdi", {}, attendee?.name), " ", make("small", {}, attendee?.email))),
 			total > recipients.length && make("li", {}, own.more({ n: total - recipients.length })))));
-	if (!mailing || !total && action !== "resume") return !!await ask(own.nobody, [own.nobodyWhy[action === "reminder" ? action : "invitation"]], {}, words.close, content);
-	const lines = [own.summary({ n: total, time: timeLeft(mailing) }), own.background];
+	if (!mailing) return false;
+	if (!total && action !== "resume") return !!await ask(own.nobody, [own.nobodyWhy[action]], {}, words.close, content);
+	const lines = [own.summary({ n: total, time: timeLeft(mailing) }), own.background, ...mailing.announcement ? [own.final] : []];
 	return await ask(own.title[action], lines, { yes: action === "resume" ? own.resume : own.send }, words.cancel, content) === "yes";
 }

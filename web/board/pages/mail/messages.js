@@ -1,14 +1,14 @@
 /** The editor of the invitation and the reminder, with its preview. */
 
-import { Refused } from "../../../lib/api.js";
 import { brand } from "../../../lib/brand.js";
-import { button, make } from "../../../lib/dom.js";
+import { button, fill, make } from "../../../lib/dom.js";
 import { languageNames } from "../../../lib/words.js";
 import mailWords from "../../../words/board/mail.js";
 import { editor } from "../../editor.js";
-import { field, select } from "../../field.js";
-import { actions, callout, card, pageURL } from "../../parts.js";
-import { errorText } from "./notices.js";
+import { field, FieldErrors, select } from "../../field.js";
+import { actions, callout, more, pageURL } from "../../parts.js";
+import { foldedCard } from "./fold.js";
+import { errorCallout, inOwnWords } from "./notices.js";
 import { drawSample } from "./preview.js";
 
 /**
@@ -56,7 +56,10 @@ export function messagesCard(board) {
 		form.edit(valuesOf(shown, defaults(language.value)));
 		fields[`${shown}.subject`].focus();
 	});
-	const sample = make("div"), failure = make("p", { className: "error", role: "alert" }), sendingNote = callout("info", make("p", {}, words.whileSending));
+	const sample = make("div"), failure = make("div", { className: "stack", role: "alert" }), sendingNote = callout("info", make("p", {}, words.whileSending));
+	const losses = make("div", { className: "stack", role: "status" });
+	const placeholders = more(words.placeholderList, make("dl", { className: "mail-placeholders" }, ...Object.entries(words.placeholders).flatMap(([name, meaning]) =>
+		[make("dt", {}, make("code", {}, `{${name}}`)), make("dd", {}, meaning)])));
 
 	/** Whether a message on screen is a language's default. @param {Kind} kind @param {MailMessages | undefined} messages */
 	const isDefault = (kind, messages) => Object.entries(valuesOf(kind, messages)).every(([name, value]) => fields[name].get() === value);
@@ -71,9 +74,7 @@ export function messagesCard(board) {
 		name: "mail-messages", fields, saveLabel: words.save, changed: update,
 		layout: [
 			fields.language.element, make("div", { className: "mail-switch", role: "group", ariaLabel: words.which }, ...switches), ...panes,
-			make("dl", { className: "mail-placeholders" }, ...Object.entries(words.placeholders).flatMap(([name, meaning]) =>
-				[make("dt", {}, make("code", {}, `{${name}}`)), make("dd", {}, meaning)])),
-			actions(restore), sendingNote,
+			placeholders, actions(restore), losses, sendingNote,
 		],
 		read() {
 			const setup = current(), saved = setup?.messages;
@@ -81,14 +82,19 @@ export function messagesCard(board) {
 			const [invitation, reminder] = kinds.map(kind => valuesOf(kind, saved[kind] ? saved : defaults(saved.language)));
 			return { version: setup.messagesVersion, values: { language: saved.language, ...invitation, ...reminder } };
 		},
-		save: (values, version) => api.call("MailService/SaveMailMessages", { messages: messagesOf(values), version }),
+		save: (values, version) => api.call("MailService/SaveMailMessages", { messages: messagesOf(values), version }).catch(error => Promise.reject(inOwnWords(error))),
 	});
+	const fold = foldedCard(words.title, make("div", { className: "mail-editing" },
+		form.element, make("div", { className: "stack" }, make("h3", {}, words.preview), make("p", { className: "quiet" }, words.previewHint), failure, sample)));
+	fold.element.addEventListener("toggle", update);
 
 	function update() {
 		for (const [i, kind] of kinds.entries()) [panes[i].hidden, switches[i].ariaPressed] = [kind !== shown, String(kind === shown)];
 		restore.hidden = isDefault(shown, defaults(language.value));
+		const lost = kinds.filter(kind => current()?.messages?.[kind] && isDefault(kind, defaults(language.value)));
+		fill(losses, lost, () => lost.map(kind => callout("warning", make("p", {}, words.losesText({ name: words[kind].name })))));
 		const request = { messages: messagesOf(form.values()), reminder: shown === "reminder" }, key = JSON.stringify([request, brand.name, brand.logo, brand.logoHasName]);
-		if (form.element.hidden || key === previewed) return;
+		if (form.element.hidden || !fold.element.open || key === previewed) return;
 		clearTimeout(timer);
 		timer = setTimeout(() => preview(request, key), previewed ? typingMs : 0);
 		previewed = key;
@@ -99,14 +105,15 @@ export function messagesCard(board) {
 		try {
 			const parts = await api.call("MailService/PreviewMail", request);
 			if (key !== previewed) return;
-			failure.textContent = "";
+			failure.replaceChildren();
 			sample.replaceChildren(...drawSample(parts, request.messages.language));
 		} catch (error) {
 			if (key !== previewed) return;
-			const name = error instanceof Refused ? error.metadata.field : "";
-			if (name in fields) fields[name].setError(errorText(error).replace(`${name}: `, ""));
+			const mistake = inOwnWords(error), texts = mistake instanceof FieldErrors ? Object.entries(mistake.texts) : [];
+			for (const [name, text] of texts) fields[name].setError(text);
+			if (texts.length) placeholders.open = true;
 			else previewed = ""; // the next round of polling tries again
-			failure.textContent = name in fields ? words.previewInvalid : errorText(error);
+			failure.replaceChildren(texts.length ? make("p", { className: "error" }, words.previewInvalid) : errorCallout(error));
 		}
 	}
 
@@ -119,16 +126,22 @@ export function messagesCard(board) {
 	}
 
 	return {
-		element: make("div", { className: "mail-editing" }, card(words.title, form.element), card(words.preview, make("p", { className: "quiet" }, words.previewHint), failure, sample)),
+		element: fold.element,
+		/** Opens the editor while invitations wait to be sent. */
+		suggest: fold.openIf,
 		isEdited: form.isEdited,
 		/** @param {URLSearchParams} query */
 		open(query) {
 			shown = kinds.find(kind => kind === query.get("message")) ?? (query.has("remind") ? "reminder" : "invitation");
+			fold.reset();
+			fold.element.open = query.has("message") || query.has("remind") || form.isEdited();
 			update();
 		},
 		render() {
-			sendingNote.hidden = store.get("MailService/GetMailing")?.state !== "MAILING_STATE_RUNNING";
+			const mailing = store.get("MailService/GetMailing"), loading = form.element.hidden;
+			sendingNote.hidden = mailing?.state !== "MAILING_STATE_RUNNING" || !!mailing.announcement;
 			form.render();
+			if (loading && form.isEdited()) fold.element.open = true; // a stored draft
 			update();
 		},
 	};

@@ -4,7 +4,8 @@ import { Refused } from "../../../lib/api.js";
 import { make } from "../../../lib/dom.js";
 import words from "../../../words/board/mail.js";
 import { describeError } from "../../desk/action.js";
-import { callout } from "../../parts.js";
+import { FieldErrors } from "../../field.js";
+import { callout, technical } from "../../parts.js";
 
 /** @typedef {import("../../../lib/messages.js").Notice} Notice */
 
@@ -14,24 +15,39 @@ const notices = words.notices;
 const counted = words.counted;
 /** @type {Record<string, string | undefined>} */
 const failures = words.failures;
+/** @type {Record<string, string | ((values: { found: string }) => string) | undefined>} */
+const invalid = words.invalid;
+/** The gateway's text for these notices names the setting that the volunteer must change. */
+const forVolunteer = ["no_public_url", "local_links"];
 
-/** A mail server's failure gets a heading, and keeps its English text, which quotes the server's reply. @param {Notice} notice */
+/** The translated sentence, and the English text if it adds to that, such as a mail server's reply. @param {Pick<Notice, "code" | "text" | "count">} notice */
 function parts({ code, text, count: n }) {
 	const own = n ? counted[code]?.({ n }) : notices[code];
-	return own ? { lead: own, detail: "" } : { lead: failures[code] ?? "", detail: text };
+	return { lead: own ?? failures[code] ?? words.failures.mail_failed, detail: own && !forVolunteer.includes(code) ? "" : text };
 }
 
 /** @param {Notice} notice */
-export const noticeText = notice => Object.values(parts(notice)).filter(Boolean).join(" ");
+export const noticeText = notice => parts(notice).lead;
 
-/** @param {"info" | "warning" | "error"} tone @param {Notice} notice @param {...import("../../parts.js").Child} more */
+/** @param {"info" | "warning" | "error"} tone @param {Pick<Notice, "code" | "text" | "count">} notice @param {...import("../../parts.js").Child} more */
 export function mailCallout(tone, notice, ...more) {
 	const { lead, detail } = parts(notice);
-	return callout(tone, !!lead && make("p", {}, detail ? make("strong", {}, lead) : lead), !!detail && make("p", { lang: "en" }, detail), ...more);
+	return callout(tone, make("p", {}, lead), ...more, !!detail && technical(detail));
 }
 
-/** @param {unknown} error */
-export const errorText = error => error instanceof Refused && notices[error.metadata.notice] || describeError(error);
+/** Explains a failed call. STALE without a notice means that another mailing has started. @param {unknown} error */
+export function errorCallout(error) {
+	if (!(error instanceof Refused) || error.passes) return callout("error", make("p", {}, describeError(error)));
+	if (error.reason === "STALE" && !error.metadata.notice) return callout("error", make("p", {}, words.sending.otherRunning));
+	return mailCallout("error", { code: error.metadata.notice, text: error.message, count: 0 });
+}
+
+/** Translates the gateway's refusal of a field's value. It returns any other error unchanged. @param {unknown} error */
+export function inOwnWords(error) {
+	if (!(error instanceof Refused) || !error.metadata.field) return error;
+	const { field, notice, found } = error.metadata, text = invalid[notice] ?? failures[notice];
+	return text ? new FieldErrors({ [field]: typeof text === "string" ? text : text({ found }) }) : error;
+}
 
 /** Returns the name of the field that may resolve a failure, if one does. @param {Notice} notice */
 export function fieldAtFault({ code, fixes }) {

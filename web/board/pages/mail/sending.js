@@ -6,8 +6,9 @@ import mailWords from "../../../words/board/mail.js";
 import { fromNow } from "../../dates.js";
 import { field } from "../../field.js";
 import { actions, callout, card, chip, linkButton, pageURL, progress } from "../../parts.js";
-import { confirmPlan, timeLeft } from "./confirm.js";
-import { errorText, fieldAtFault, mailCallout } from "./notices.js";
+import { confirmPlan, replacesPaused, timeLeft } from "./confirm.js";
+import { errorCallout, fieldAtFault, mailCallout } from "./notices.js";
+import { parseSelection } from "./selection.js";
 
 /**
  * @typedef {import("../../../lib/messages.js").Mailing} Mailing
@@ -17,25 +18,15 @@ import { errorText, fieldAtFault, mailCallout } from "./notices.js";
 
 const words = mailWords.sending;
 
-/** @param {string} text JSON @returns {Partial<import("../../../lib/messages.js").GuestSelection> | undefined} undefined if it is invalid */
-function parseSelection(text) {
-	try {
-		const selection = JSON.parse(text || "{}");
-		return selection?.constructor === Object ? selection : undefined;
-	} catch {
-		return undefined;
-	}
-}
-
 /**
  * @param {import("../../router.js").Board} board
- * @param {{ focus: (problem: Notice) => void }} server @param {{ isEdited: () => boolean }} messages
+ * @param {{ focus: (problem: Notice) => void }} server @param {{ isEdited: () => boolean, suggest: (now: boolean) => void }} messages
  */
 export function sendingCard({ api, store }, server, messages) {
 	const latest = () => store.get("MailService/GetMailing");
 	const resend = field(words.resend, make("input", { type: "checkbox", oninput: countRecipients }));
 	const retry = field(words.retry, make("input", { type: "checkbox", oninput: countRecipients }));
-	const notes = make("div", { className: "stack" }), failure = make("p", { className: "error", role: "alert" });
+	const notes = make("div", { className: "stack" }), failure = make("div", { className: "stack", role: "alert" });
 	const heading = make("h3"), bar = progress(), problem = make("div", { className: "stack", role: "alert" }), attention = make("div", { className: "actions" });
 	const toggle = button("", () => attempt(latest()?.state === "MAILING_STATE_RUNNING" ? () => api.call("MailService/PauseMailing") : resume));
 	const status = make("div", { className: "stack mail-status" }, heading, bar.element, problem, actions(toggle));
@@ -45,6 +36,9 @@ export function sendingCard({ api, store }, server, messages) {
 		make("details", {}, make("summary", {}, words.options), resend.element, retry.element));
 	/** @type {import("../../../lib/messages.js").CountRecipientsResponse | undefined} */
 	let counts;
+	const element = card(words.title, notes, status, attention, choices, failure);
+	/** If the address names an announcement, the card shows only a mailing that matters for it. */
+	let announcement = "";
 	let selected = "", reminding = false, badSelection = false, turn = 0;
 
 	async function countRecipients() {
@@ -58,11 +52,11 @@ export function sendingCard({ api, store }, server, messages) {
 
 	/** @param {() => Promise<unknown>} work */
 	async function attempt(work) {
-		failure.textContent = "";
+		failure.replaceChildren();
 		try {
 			await work();
 		} catch (error) {
-			failure.textContent = error instanceof Refused && error.reason === "STALE" ? words.otherRunning : errorText(error);
+			failure.replaceChildren(errorCallout(error));
 		}
 		await Promise.all([store.refresh(), countRecipients()]);
 		const lostFocus = document.activeElement === document.body || !document.activeElement?.checkVisibility();
@@ -75,22 +69,19 @@ export function sendingCard({ api, store }, server, messages) {
 	async function start(round) {
 		const options = { message: { round }, selection: parseSelection(selected), resend: !round && resend.get(), retryRejected: retry.get() };
 		const plan = await api.call("MailService/StartMailing", { options, dryRun: true });
-		const warnings = [...unsaved(), ...latest()?.state === "MAILING_STATE_PAUSED" ? [words.replacesPaused] : []];
+		const warnings = [...unsaved(), ...replacesPaused(latest())];
 		if (await confirmPlan(plan, round ? "reminder" : "invitation", warnings)) await api.call("MailService/StartMailing", { options });
 	}
 
 	async function resume() {
-		if (await confirmPlan(await api.call("MailService/ResumeMailing", { dryRun: true }), "resume", unsaved())) await api.call("MailService/ResumeMailing");
+		if (await confirmPlan(await api.call("MailService/ResumeMailing", { dryRun: true }), "resume", latest()?.announcement ? [] : unsaved())) await api.call("MailService/ResumeMailing");
 	}
 
 	/** @param {Notice | undefined} blocked why no mailing can start */
 	function drawNotes(blocked) {
-		const noServer = blocked && ["mail_not_configured", "mail_flags_invalid"].includes(blocked.code), everyone = linkButton(words.everyone, pageURL("mail"));
+		const everyone = linkButton(words.everyone, pageURL("mail"));
 		return [
-			blocked && (noServer
-				? mailCallout("info", blocked, make("p", {}, words.withoutServer), actions(
-					button(words.setUp, () => server.focus(blocked), { className: "act" }), linkButton(words.print, pageURL("print", { selection: selected }))))
-				: mailCallout(blocked.code === "event_closed" ? "info" : "error", blocked)),
+			blocked && mailCallout(blocked.code === "event_closed" ? "info" : "error", blocked),
 			badSelection && callout("error", make("p", {}, words.badSelection), actions(everyone)),
 			counts && selected && !blocked && callout("info", make("p", {}, words.onlySelected({ n: counts.selected })), actions(everyone)),
 			counts?.selected === 0 && !selected && blocked?.code !== "event_closed" && actions(make("span", {}, words.noGuests), linkButton(words.addGuests, pageURL("guests"))),
@@ -102,7 +93,7 @@ export function sendingCard({ api, store }, server, messages) {
 		const { state, sent, rejected, remaining, options, startedMs } = mailing, round = options?.message?.round ?? 0;
 		const running = state === "MAILING_STATE_RUNNING", done = state === "MAILING_STATE_DONE", total = sent + rejected + (done ? 0 : remaining);
 		const started = words.started({ when: fromNow(startedMs, store.now()) });
-		fill(heading, [round, state, started], () => [make("span", {}, round ? words.reminderNumber({ n: round }) : words.invitations),
+		fill(heading, [round, mailing.announcement, state, started], () => [make("span", {}, mailing.announcement ? words.announcement : round ? words.reminderNumber({ n: round }) : words.invitations),
 			chip(done ? words.done : running ? words.running : words.paused, done ? "good" : running ? "" : "bad"), make("small", {}, started)]);
 		const texts = [words.sent({ n: sent, total }), rejected > 0 && words.rejected({ n: rejected }), running && words.left({ time: timeLeft(mailing) })];
 		bar.show(texts.filter(Boolean).join(" · "), total ? (sent + rejected) / total : 1);
@@ -118,10 +109,13 @@ export function sendingCard({ api, store }, server, messages) {
 		if (!setup) return;
 		const mailing = latest(), blocked = setup.problem, paused = mailing?.state === "MAILING_STATE_PAUSED";
 		fill(notes, [blocked, badSelection, selected, counts?.selected], () => drawNotes(blocked));
-		status.hidden = !mailing?.options;
-		if (mailing?.options) renderMailing(mailing, blocked);
-		choices.hidden = !counts?.selected || !!blocked || !mailing || mailing.state === "MAILING_STATE_RUNNING";
+		status.hidden = !mailing?.options || !!announcement && mailing.state === "MAILING_STATE_DONE" && mailing.announcement !== announcement;
+		if (mailing?.options) renderMailing(mailing, mailing.announcement ? setup.announcementProblem : blocked);
+		notes.hidden = attention.hidden = !!announcement;
+		element.hidden = !setup.server?.address || !!announcement && status.hidden;
+		choices.hidden = !!announcement || !counts?.selected || !!blocked || !mailing || mailing.state === "MAILING_STATE_RUNNING";
 		const { invitations = 0, reminders = 0, failed = 0 } = counts ?? {};
+		if (counts) messages.suggest(!element.hidden && !announcement && invitations > 0);
 		invite.text.textContent = invitations ? words.toInvite({ n: invitations }) : words.noneToInvite;
 		remind.text.textContent = reminders ? words.toRemind({ n: reminders }) : words.noneToRemind;
 		invite.button.className = invitations && !(reminding && reminders) && !paused ? "act" : "";
@@ -130,11 +124,12 @@ export function sendingCard({ api, store }, server, messages) {
 	}
 
 	return {
-		element: card(words.title, notes, status, attention, choices, failure), render, count: countRecipients,
+		element, render, count: countRecipients,
 		/** @param {URLSearchParams} query */
 		open(query) {
+			announcement = query.get("announcement") ?? "";
 			[selected, reminding, counts, badSelection] = [query.get("selection") ?? "", query.has("remind"), undefined, false];
-			failure.textContent = "";
+			failure.replaceChildren();
 			render(store.get("MailService/GetMailSetup"));
 			return countRecipients();
 		},

@@ -5,8 +5,9 @@ import { button, confirmDanger, fill, make } from "../../../lib/dom.js";
 import words from "../../../words/board/mail.js";
 import { editor } from "../../editor.js";
 import { field, FieldErrors, parseCount, showFieldErrors } from "../../field.js";
-import { actions, announce, callout, card, progress } from "../../parts.js";
-import { errorText, fieldAtFault, mailCallout, noticeText } from "./notices.js";
+import { actions, announce, callout, linkButton, more, pageURL, progress, technical } from "../../parts.js";
+import { foldedCard } from "./fold.js";
+import { errorCallout, fieldAtFault, inOwnWords, mailCallout, noticeText } from "./notices.js";
 
 /** @typedef {import("../../../lib/messages.js").MailSetup} MailSetup */
 
@@ -51,7 +52,7 @@ export function serverCard(board) {
 	async function save(values, version) {
 		const server = { address: values.address, user: values.user, sender: values.sender, replyTo: values.reply_to, rate: parseRate(values.rate) };
 		result.replaceChildren();
-		await api.call("MailService/SaveMailServer", { server, password: values.password, version: Number(version) });
+		await api.call("MailService/SaveMailServer", { server, password: values.password, version: Number(version) }).catch(error => Promise.reject(inOwnWords(error)));
 	}
 
 	const form = editor(board, {
@@ -84,11 +85,14 @@ export function serverCard(board) {
 			showFieldErrors(all, undefined);
 			if (!address) throw new FieldErrors({ to: own.noTo });
 			const { problem, notices } = await api.call("MailService/SendTestMail", { to: address }), name = problem && fieldAtFault(problem);
-			if (problem && name && (name === "to" || !controls.disabled)) throw new FieldErrors({ [name]: noticeText(problem) });
+			if (problem && name && (name === "to" || !controls.disabled)) {
+				result.replaceChildren(technical(problem.text));
+				throw new FieldErrors({ [name]: noticeText(problem) });
+			}
 			result.replaceChildren(problem ? mailCallout("error", problem) : callout("info", make("p", {}, own.tested({ to: address }))),
 				...notices.filter(notice => notice.code !== current()?.problem?.code).map(notice => mailCallout("warning", notice)));
 		} catch (error) {
-			if (!showFieldErrors(all, error)) result.replaceChildren(callout("error", make("p", {}, errorText(error))));
+			if (!showFieldErrors(all, inOwnWords(error))) result.replaceChildren(errorCallout(error));
 		} finally {
 			working.show("");
 		}
@@ -96,7 +100,9 @@ export function serverCard(board) {
 
 	/** @param {MailSetup} setup */
 	async function reset({ hasFlags, serverVersion }) {
-		if (!await confirmDanger(own.removeTitle, [own.removeEffect, hasFlags ? own.removeToFlags : own.removeToNone], own.remove, words.cancel)) return;
+		const n = store.get("AttendeeMailService/GetAttendeeMail")?.contactsChosen;
+		const effects = hasFlags ? [own.removeToFlags] : [own.removeToNone, ...n ? [own.removeContacts({ n })] : []];
+		if (!await confirmDanger(own.removeTitle, [own.removeEffect, ...effects], own.remove, words.cancel)) return;
 		await api.call("MailService/SaveMailServer", { version: serverVersion }).finally(() => store.refresh());
 		fields.address.focus();
 		announce(own.removed);
@@ -108,25 +114,40 @@ export function serverCard(board) {
 		event.preventDefault();
 		send.click();
 	});
-	const removal = actions(remove);
+	const removal = actions(remove), print = linkButton(words.sending.print, pageURL("print")), otherWays = actions(make("span", {}, words.sending.withoutServer), print);
+	const fold = foldedCard(own.title, source, controls, more(own.helpTitle, make("p", {}, own.help), make("p", {}, own.helpLimits)), removal, testForm, otherWays);
+
+	/** @param {MailSetup | undefined} setup */
+	function render(setup) {
+		if (!setup) return;
+		const { serverSaved, hasFlags, server, problem, announcementProblem } = setup, finished = announcementProblem?.code === "event_finished";
+		[controls.disabled, testForm.hidden, removal.hidden] = [finished || !may("support"), finished, !serverSaved || !may("support")];
+		otherWays.hidden = !!server?.address || problem?.code === "event_closed";
+		const lines = [
+			hasFlags && server?.address ? serverSaved ? own.overrides : own.fromFlags : "",
+			may("support") || finished ? "" : own.needsSupport,
+		].filter(Boolean);
+		const trouble = !server?.address && !finished && announcementProblem?.code !== "mail_not_configured" && announcementProblem;
+		fill(source, [lines, trouble], () => [
+			make("p", { className: "quiet" }, own.intro), ...lines.map(line => callout("info", make("p", {}, line))), ...trouble ? [mailCallout("warning", trouble)] : [],
+		]);
+		form.render();
+		fold.openIf(!finished && (!server?.address || form.isEdited() || announcementProblem?.code === "mail_saver_revoked"));
+	}
 
 	return {
-		element: card(own.title, source, controls, removal, testForm),
+		element: fold.element, render,
+		/** @param {URLSearchParams} query */
+		open(query) {
+			print.href = pageURL("print", { selection: query.get("selection") ?? "" });
+			fold.reset();
+			render(current());
+		},
 		/** Moves to the field that may resolve a problem. @param {import("./notices.js").Notice} problem */
 		focus(problem) {
 			const name = problem.code === "mail_quota" ? "rate" : fieldAtFault(problem);
+			fold.element.open = true;
 			(controls.disabled ? to : fields[name && name !== "to" ? name : "address"]).focus();
-		},
-		/** @param {MailSetup} setup */
-		render({ serverSaved, hasFlags }) {
-			const finished = !!store.get("AttendeeMailService/GetAttendeeMail")?.finished;
-			[controls.disabled, testForm.hidden, removal.hidden] = [finished || !may("support"), finished, !serverSaved || !may("support")];
-			const lines = [
-				hasFlags ? serverSaved ? own.overrides : own.fromFlags : "",
-				may("support") || finished ? "" : own.needsSupport,
-			].filter(Boolean);
-			fill(source, lines, () => [make("p", { className: "quiet" }, own.intro), ...lines.map(line => callout("info", make("p", {}, line)))]);
-			form.render();
 		},
 	};
 }

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/url"
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/organiser/letter"
@@ -17,11 +16,11 @@ import (
 	"pinfold/internal/vault/emailstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
+	"pinfold/services/gateway/internal/core/eventmail"
 )
 
-// unsubscribeLink has the language, because the mailbox may be gone when someone opens the link.
 func (h *Handler) unsubscribeLink(r recipient, k kind) string {
-	return fmt.Sprintf("%s/unsubscribe/%s/%x%x?lang=%s", h.URL, k, r.wearer[:], r.grant(k), url.QueryEscape(r.box.GetLanguage()))
+	return h.Mail.UnsubscribeLink(string(k), fmt.Sprintf("%x%x", r.wearer[:], r.grant(k)), r.box.GetLanguage())
 }
 
 func parseToken(token string) (w fact.WearerID, grant []byte, ok bool) {
@@ -35,7 +34,7 @@ func parseToken(token string) (w fact.WearerID, grant []byte, ok bool) {
 // AddPages adds the unsubscribe page. A GET changes nothing, because mail scanners follow links. The page has the rate limit of a read,
 // because a mail provider sends all its users' one-click requests (RFC 8058) from a few addresses.
 func (h *Handler) AddPages(mux *http.ServeMux, gate serve.Gate) {
-	for _, k := range []kind{noticeMail, contactsMail} {
+	for _, k := range []kind{noticeMail, contactsMail, eventmail.Announcements} {
 		page := serve.Route(gate, gatewayv1.GatewayService_GetGames_FullMethodName, func(w http.ResponseWriter, r *http.Request) error {
 			return h.servePage(w, r, k)
 		})
@@ -46,10 +45,12 @@ func (h *Handler) AddPages(mux *http.ServeMux, gate serve.Gate) {
 
 func (h *Handler) servePage(w http.ResponseWriter, r *http.Request, k kind) error {
 	step, status := letter.UnsubscribeAsk, http.StatusOK
-	if wearer, grant, ok := parseToken(r.PathValue("token")); !ok {
+	if unsubscribe := h.unsubscriber(k, r.PathValue("token")); unsubscribe == nil {
 		step, status = letter.UnsubscribeBadLink, http.StatusNotFound
 	} else if r.Method == http.MethodPost {
-		switch ended, err := h.unsubscribe(r.Context(), wearer, k, grant); {
+		switch ended, err := unsubscribe(r.Context()); {
+		case errors.Is(err, errUnknownToken):
+			step, status = letter.UnsubscribeBadLink, http.StatusNotFound
 		case err != nil:
 			step, status = letter.UnsubscribeFailed, http.StatusServiceUnavailable
 		case ended:
@@ -58,7 +59,7 @@ func (h *Handler) servePage(w http.ResponseWriter, r *http.Request, k kind) erro
 			step = letter.UnsubscribeUsed
 		}
 	}
-	page, err := letter.UnsubscribePage(h.Mail.Look(), r.URL.Query().Get("lang"), k == contactsMail, step)
+	page, err := letter.UnsubscribePage(h.Mail.Look(), r.URL.Query().Get("lang"), string(k), step)
 	if err != nil {
 		return err
 	}
@@ -70,6 +71,39 @@ func (h *Handler) servePage(w http.ResponseWriter, r *http.Request, k kind) erro
 	w.WriteHeader(status)
 	_, _ = io.WriteString(w, page) // fails only if the client has gone
 	return nil
+}
+
+// unsubscriber returns the function that ends a token's subscription, or nil if the token is malformed. All kinds have tokens of one size.
+func (h *Handler) unsubscriber(k kind, token string) func(context.Context) (ended bool, err error) {
+	switch wearer, grant, ok := parseToken(token); {
+	case !ok:
+		return nil
+	case k == eventmail.Announcements:
+		return func(ctx context.Context) (bool, error) { return h.endAnnouncements(ctx, token) }
+	default:
+		return func(ctx context.Context) (bool, error) { return h.unsubscribe(ctx, wearer, k, grant) }
+	}
+}
+
+var errUnknownToken = errors.New("the token is not from this event")
+
+// endAnnouncements unsubscribes a mailbox, and reports whether the event still sends mail.
+func (h *Handler) endAnnouncements(ctx context.Context, token string) (bool, error) {
+	if err := h.Vault.CatchUp(ctx); err != nil {
+		return false, err
+	}
+	keys, err := emailstore.NewRecipientKeys(h.Vault)
+	if err == nil {
+		id, ok := keys.Verify(token)
+		if !ok {
+			return false, errUnknownToken
+		}
+		err = emailstore.Unsubscribe(ctx, h.Vault, id, h.Now())
+	}
+	if errors.Is(err, vault.ErrEnded) || errors.Is(err, vault.ErrFinished) {
+		return false, nil
+	}
+	return true, err
 }
 
 // unsubscribe ends a grant, and reports whether it was still in force.

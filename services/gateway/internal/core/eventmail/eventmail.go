@@ -2,6 +2,9 @@
 package eventmail
 
 import (
+	"errors"
+	"fmt"
+	"maps"
 	"regexp"
 	"time"
 
@@ -11,6 +14,7 @@ import (
 	"pinfold/internal/organiser/mailing"
 	"pinfold/internal/organiser/notice"
 	"pinfold/internal/serve"
+	"pinfold/internal/storage/fold"
 	"pinfold/internal/vault/staffstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/core/guestlist"
@@ -19,9 +23,10 @@ import (
 // Options holds the dependencies of a Service.
 type Options struct {
 	*guestlist.List
-	Look  func() brand.Look
-	Flags mailing.Flags
-	Staff func() staffstore.List
+	Look   func() brand.Look
+	Flags  mailing.Flags
+	Staff  func() staffstore.List
+	Runner *fold.Runner // of the gateway's fold
 }
 
 // Service is one gateway's access to the event's mail server.
@@ -57,7 +62,17 @@ const TestTimeout = 12 * time.Second
 // ProblemOf returns an error about mail in the form that the board shows.
 func ProblemOf(err error) *gatewayv1.Notice { return notice.Of(err, "mail_failed").Proto() }
 
-// Invalid returns the error for a value that a form shows beside its field.
+// Invalid returns the error for a value that a form shows beside its field. The metadata also has the code and the values of a notice.
 func Invalid(field string, err error) error {
-	return serve.ErrorTelling(map[string]string{"field": field}, codes.InvalidArgument, gatewayv1.Reason_REASON_MALFORMED, "%s: %v", field, err)
+	metadata := map[string]string{"field": field}
+	if n, ok := errors.AsType[notice.Notice](err); ok {
+		metadata["notice"] = n.Code
+		maps.Copy(metadata, n.Proto().GetValues())
+	}
+	return serve.ErrorTelling(metadata, codes.InvalidArgument, gatewayv1.Reason_REASON_MALFORMED, "%s: %v", field, err)
+}
+
+// Mistake is [Invalid] for a text that the board translates by its code.
+func Mistake(field, code, format string, args ...any) error {
+	return Invalid(field, notice.Notice{Code: code, Text: fmt.Sprintf(format, args...)})
 }

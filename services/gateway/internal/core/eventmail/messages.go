@@ -9,13 +9,16 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/protobuf/proto"
 
+	"pinfold/internal/domain/fact"
 	"pinfold/internal/i18n"
 	"pinfold/internal/input/text"
 	"pinfold/internal/organiser/letter"
 	"pinfold/internal/organiser/notice"
 	"pinfold/internal/serve"
+	"pinfold/internal/storage/view"
 	"pinfold/internal/vault/settingstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/core/guestlist"
 )
 
@@ -66,7 +69,7 @@ func ParseLanguage(field, given string) (string, error) {
 	return language, nil
 }
 
-// FillMessage returns a message with its defaults filled in.
+// FillMessage returns a message with its defaults and the event's dates filled in.
 func (x *Service) FillMessage(given *gatewayv1.MailMessage) (*gatewayv1.MailMessage, error) {
 	saved, _, err := x.SavedMessages()
 	if err != nil {
@@ -87,7 +90,22 @@ func (x *Service) FillMessage(given *gatewayv1.MailMessage) (*gatewayv1.MailMess
 	default:
 		b.Text = letter.DefaultMessage(b.Language, reminder)
 	}
-	return b.Build(), nil
+	b.Text, err = x.FillDates(b.Text, b.Language)
+	return b.Build(), err
+}
+
+// FillDates is [letter.FillDates] with the dates of the rules in force.
+func (x *Service) FillDates(text, language string) (string, error) {
+	var dates letter.Dates
+	err := x.Runner.Query(func(_ fact.Seq, r view.Reader) error {
+		rules, _ := gateway.RulesInForce(r)
+		dates = letter.Dates{Opens: rules.Opens, Closes: rules.Closes, Zone: rules.Zone}
+		return nil
+	})
+	if _, invalid := letter.ParseMessage(text); invalid != nil { // the error that follows must name the original line
+		return text, err
+	}
+	return letter.FillDates(text, dates.In(language)), err
 }
 
 // ParseMessage returns a message with its defaults filled in, and its composer.

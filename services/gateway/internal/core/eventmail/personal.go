@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/rand"
 	"net/mail"
+	"net/url"
 	"sync"
 	"time"
 
@@ -62,6 +63,15 @@ func (x *Service) SettingsVersion() uint32 {
 func (x *Service) CheckSendable() error {
 	_, err := x.PersonalSettings()
 	return err
+}
+
+// Announcements is the kind of mail in the unsubscribe link of an announcement.
+const Announcements = "announcements"
+
+// UnsubscribeLink returns the address of the page that ends a kind of mail. It has the language, because the mailbox may be gone when
+// someone opens the link.
+func (x *Service) UnsubscribeLink(kind, token, language string) string {
+	return x.URL + "/unsubscribe/" + kind + "/" + token + "?lang=" + url.QueryEscape(language)
 }
 
 // Compose returns a message when its turn has come. A nil address means that it must no longer be sent.

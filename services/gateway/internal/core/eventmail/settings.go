@@ -87,14 +87,17 @@ func (x *Service) SettingsWith(saved *vaultv1.SMTPSettings) (s mailing.Settings,
 	return s, err
 }
 
+// BadAddress is the code of the notice for a malformed email address in a form.
+const BadAddress = "email_address"
+
 // ParseSenders returns the From and Reply-To addresses of a server.
 func ParseSenders(s *gatewayv1.MailServer) (from, replyTo *mail.Address, err error) {
 	if from, err = mailer.ParseAddress(cmp.Or(s.GetSender(), s.GetUser())); err != nil {
-		return nil, nil, Invalid("sender", err)
+		return nil, nil, Invalid("sender", notice.Of(err, BadAddress))
 	}
 	if s.GetReplyTo() != "" {
 		if replyTo, err = mailer.ParseAddress(s.GetReplyTo()); err != nil {
-			return nil, nil, Invalid("reply_to", err)
+			return nil, nil, Invalid("reply_to", notice.Of(err, BadAddress))
 		}
 	}
 	return from, replyTo, nil

@@ -51,6 +51,8 @@ type Row struct {
 	// [List.SelectPage] set them.
 	Origin     gatewayv1.GuestOrigin
 	PublicName string
+	// Announceable is [gueststore.Guest.IsAnnounceable].
+	Announceable bool
 
 	newAddress bool
 	wearer     fact.WearerID
@@ -92,6 +94,7 @@ func rowOf(v *vault.Vault, g gueststore.Guest, url string) Row {
 	default:
 		r.State = Ready
 	}
+	r.Announceable = g.IsAnnounceable(r.Email)
 	if link.HasMail() && (g.Joined || link.GetMail().GetKey() == mailing.Key(mailing.Link(url, link.GetCode()), r.Email)) {
 		r.Mail, r.Mailing, r.Mailed = link.GetMail(), link.GetMailing(), fact.UnixMilli(link.GetMailed())
 	}

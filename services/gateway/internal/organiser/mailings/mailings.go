@@ -1,4 +1,4 @@
-// Package mailings implements MailService, and sends the event's mailing.
+// Package mailings implements MailService, and sends the event's mailing: invitations, reminders or an announcement.
 //
 // The vault stores the mailing's options and state, but no queue. A guest is due until their mail record says otherwise. Whichever
 // gateway holds the mail lease sends, and records each result before the next message, so a crash repeats at most one.
@@ -22,7 +22,6 @@ import (
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/vault"
-	"pinfold/internal/vault/gueststore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 	"pinfold/services/gateway/internal/core"
@@ -51,14 +50,14 @@ func New(app *core.App) *Handler {
 
 // isRunning reports whether a mailing may send. A restore pauses it, so that a rehearsal mails nobody.
 func (h *Handler) isRunning(m *vaultv1.Mailing) bool {
-	return m.GetState() == running && m.GetEpoch() == h.Vault.Epoch
+	return m.GetState() == running && m.GetEpoch() == h.Vault.Epoch && !h.isWithdrawn(m)
 }
 
 func (h *Handler) stored(ctx context.Context) (*vaultv1.Mailing, error) {
 	if err := h.CatchUp(ctx); err != nil {
 		return nil, err
 	}
-	m, err := gueststore.Mailing(h.Vault)
+	m, err := h.latest()
 	return m, guestlist.Error(err)
 }
 
@@ -67,11 +66,16 @@ func (h *Handler) GetMailing(ctx context.Context, _ *gatewayv1.GetMailingRequest
 	if err := h.CatchUp(ctx); err != nil {
 		return nil, err
 	}
-	m, err := gueststore.Mailing(h.Vault)
+	m, err := h.latest()
 	if errors.Is(err, vault.ErrEnded) {
 		return &gatewayv1.Mailing{}, nil
 	} else if err != nil || m.GetId() == 0 {
 		return &gatewayv1.Mailing{}, guestlist.Error(err)
+	}
+	if m.GetAnnouncement() != "" {
+		b := h.describe(m)
+		_, err := h.announcementProgress(m, &b)
+		return b.Build(), err
 	}
 	progress, _, err := h.progress(m)
 	return progress, err
@@ -83,21 +87,30 @@ func (h *Handler) StartMailing(ctx context.Context, req *gatewayv1.StartMailingR
 	if err != nil {
 		return nil, err
 	}
-	m, err := h.newMailing(req.GetOptions())
+	message, _, err := h.ParseMessage(req.GetOptions().GetMessage())
 	if err != nil {
 		return nil, err
 	}
+	m, err := h.newMailing(req.GetOptions(), message)
+	if err != nil {
+		return nil, err
+	}
+	return h.start(ctx, m, previous, req.GetDryRun())
+}
+
+// start stores a new mailing in place of the previous one, unless that is running.
+func (h *Handler) start(ctx context.Context, m, previous *vaultv1.Mailing, dryRun bool) (*gatewayv1.MailingPlan, error) {
 	isSame := func(other *vaultv1.Mailing) bool {
-		return proto.Equal(other.GetOptions(), m.GetOptions()) && slices.EqualFunc(other.GetIds(), m.GetIds(), slices.Equal)
+		return other.GetAnnouncement() == m.GetAnnouncement() && proto.Equal(other.GetOptions(), m.GetOptions()) && slices.EqualFunc(other.GetIds(), m.GetIds(), slices.Equal)
 	}
 	if h.isRunning(previous) && isSame(previous) {
 		m = previous
 	}
-	plan, err := h.plan(ctx, m, previous, req.GetDryRun())
-	if err != nil || req.GetDryRun() {
+	plan, err := h.plan(ctx, m, previous, dryRun)
+	if err != nil || dryRun {
 		return plan, err
 	}
-	if err := gueststore.UpdateMailing(ctx, h.Vault, func(stored *vaultv1.Mailing) error {
+	if err := h.update(ctx, func(stored *vaultv1.Mailing) error {
 		switch {
 		case stored.GetId() == m.GetId():
 		case !h.isRunning(stored):
@@ -110,15 +123,12 @@ func (h *Handler) StartMailing(ctx context.Context, req *gatewayv1.StartMailingR
 	}); err != nil {
 		return nil, guestlist.Error(err)
 	}
-	h.log(ctx, "an organiser started a mailing", "round", m.GetOptions().GetMessage().GetRound(), "recipients", plan.GetMailing().GetRemaining())
+	h.log(ctx, "an organiser started a mailing", "round", m.GetOptions().GetMessage().GetRound(), "announcement", m.GetAnnouncement(),
+		"recipients", plan.GetMailing().GetRemaining())
 	return plan, nil
 }
 
-func (h *Handler) newMailing(given *gatewayv1.MailingOptions) (*vaultv1.Mailing, error) {
-	message, _, err := h.ParseMessage(given.GetMessage())
-	if err != nil {
-		return nil, err
-	}
+func (h *Handler) newMailing(given *gatewayv1.MailingOptions, message *gatewayv1.MailMessage) (*vaultv1.Mailing, error) {
 	s := given.GetSelection()
 	ids, err := guestlist.ParseIDs("selection.ids", s.GetIds())
 	if err != nil {
@@ -165,7 +175,7 @@ func (h *Handler) PauseMailing(ctx context.Context, _ *gatewayv1.PauseMailingReq
 
 // setState changes a running mailing, unless it has been paused or replaced.
 func (h *Handler) setState(ctx context.Context, m *vaultv1.Mailing, state gatewayv1.MailingState, problem *gatewayv1.Notice) error {
-	return gueststore.UpdateMailing(ctx, h.Vault, func(stored *vaultv1.Mailing) error {
+	return h.update(ctx, func(stored *vaultv1.Mailing) error {
 		if stored.GetId() == m.GetId() && h.isRunning(stored) {
 			stored.SetState(state)
 			stored.SetProblem(eventmail.WithoutAddresses(problem))
@@ -205,14 +215,14 @@ func (h *Handler) ResumeMailing(ctx context.Context, req *gatewayv1.ResumeMailin
 		return plan, err
 	}
 	h.log(ctx, "an organiser resumed the mailing", "recipients", plan.GetMailing().GetRemaining())
-	return plan, guestlist.Error(gueststore.UpdateMailing(ctx, h.Vault, resume))
+	return plan, guestlist.Error(h.update(ctx, resume))
 }
 
 // SendTestMail implements MailService.
 func (h *Handler) SendTestMail(ctx context.Context, req *gatewayv1.SendTestMailRequest) (*gatewayv1.SendTestMailResponse, error) {
 	to, err := mailer.ParseAddress(mailer.TidyPasted(req.GetTo()))
 	if err != nil {
-		return nil, eventmail.Invalid("to", err)
+		return nil, eventmail.Invalid("to", notice.Of(err, eventmail.BadAddress))
 	}
 	if err := h.CatchUp(ctx); err != nil {
 		return nil, err

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/protobuf/proto"
@@ -45,10 +44,10 @@ func checkText(m *gatewayv1.MailMessages, language string, reminder bool) (*gate
 		field = "reminder"
 	}
 	if len(given.GetSubject()) > maxSubject {
-		return nil, eventmail.Invalid(field+".subject", fmt.Errorf("shorten the subject to at most %d bytes", maxSubject))
+		return nil, eventmail.Mistake(field+".subject", "too_long", "shorten the subject to at most %d bytes", maxSubject)
 	}
 	if len(given.GetText()) > maxBody {
-		return nil, eventmail.Invalid(field+".text", fmt.Errorf("shorten the text to at most %d bytes", maxBody))
+		return nil, eventmail.Mistake(field+".text", "too_long", "shorten the text to at most %d bytes", maxBody)
 	}
 	p := letter.Parts{Subject: given.GetSubject(), Text: given.GetText()}.Tidy()
 	if p == (letter.Parts{}) || p == letter.DefaultParts(language, reminder) {
@@ -99,7 +98,11 @@ func (h *Handler) PreviewMail(_ context.Context, req *gatewayv1.PreviewMailReque
 	if err != nil {
 		return nil, err
 	}
-	message, err := letter.ParseMessage(eventmail.MessageText(text, language, req.GetReminder()))
+	filled, err := h.FillDates(eventmail.MessageText(text, language, req.GetReminder()), language)
+	if err != nil {
+		return nil, err
+	}
+	message, err := letter.ParseMessage(filled)
 	if err != nil {
 		return nil, err
 	}

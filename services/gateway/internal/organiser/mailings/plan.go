@@ -87,10 +87,9 @@ func (h *Handler) due(a audience) ([]*guestlist.Row, error) {
 
 var restoredNotice = notice.Notice{Code: "mail_restored", Text: "The event was restored from a backup, so nothing is sent until an organiser resumes the mailing."}
 
-// progress describes a mailing, and returns the guests who are due.
-func (h *Handler) progress(m *vaultv1.Mailing) (*gatewayv1.Mailing, []*guestlist.Row, error) {
+// describe returns a mailing without its numbers.
+func (h *Handler) describe(m *vaultv1.Mailing) gatewayv1.Mailing_builder {
 	settings, settingsErr := h.Settings()
-	a := audienceOf(m, settings)
 	b := gatewayv1.Mailing_builder{State: m.GetState(), Options: optionsOf(m, settings), StartedMs: m.GetStarted(), Problem: m.GetProblem()}
 	switch {
 	case m.GetState() != done && m.GetEpoch() != h.Vault.Epoch:
@@ -98,6 +97,13 @@ func (h *Handler) progress(m *vaultv1.Mailing) (*gatewayv1.Mailing, []*guestlist
 	case m.GetState() == running && settingsErr != nil:
 		b.Problem = eventmail.ProblemOf(settingsErr)
 	}
+	return b
+}
+
+// progress describes a mailing of invitations or reminders, and returns the guests who are due.
+func (h *Handler) progress(m *vaultv1.Mailing) (*gatewayv1.Mailing, []*guestlist.Row, error) {
+	settings, _ := h.Settings() // describe reports the error
+	a, b := audienceOf(m, settings), h.describe(m)
 	due, err := h.due(a)
 	if err != nil {
 		return nil, nil, err
@@ -116,6 +122,9 @@ func (h *Handler) progress(m *vaultv1.Mailing) (*gatewayv1.Mailing, []*guestlist
 
 // plan describes what a mailing would send. Unless this is a dry run, it fails if nothing can be sent.
 func (h *Handler) plan(ctx context.Context, m, previous *vaultv1.Mailing, dryRun bool) (*gatewayv1.MailingPlan, error) {
+	if m.GetAnnouncement() != "" {
+		return h.planAnnouncement(m, previous, dryRun)
+	}
 	if err := cmp.Or(h.CheckURL(), h.refuseIfClosed(ctx), h.checkList(m.GetOptions().GetSelection().GetList())); err != nil {
 		return nil, err
 	}
@@ -139,9 +148,13 @@ func (h *Handler) plan(ctx context.Context, m, previous *vaultv1.Mailing, dryRun
 	if err != nil {
 		return nil, err
 	}
+	record, err := gueststore.Mailing(h.Vault) // its epoch ignores announcements
+	if err != nil {
+		return nil, guestlist.Error(err)
+	}
 	mayRepeat, unsaved, recent, lastBackup := 0, 0, 0, h.Vault.LastBackup()
 	// The first mailing after a restore may repeat any message, because even a link that is new to this vault may come from a directory.
-	first := h.Vault.Epoch > max(previous.GetEpoch(), 1)
+	first := h.Vault.Epoch > max(record.GetEpoch(), 1)
 	for _, r := range due {
 		restored := r.Epoch < h.Vault.Epoch
 		if first || restored && r.Mail == nil {
@@ -155,15 +168,18 @@ func (h *Handler) plan(ctx context.Context, m, previous *vaultv1.Mailing, dryRun
 		}
 	}
 	left, err := h.leftOut(audienceOf(m, settings))
-	notices := slices.Concat(mailing.LocalLinks(h.URL), left,
-		counted("mail_may_repeat", mayRepeat, "Recipients who may get this message twice, because the restore lost the record of what was "+
-			"mailed after the backup: %d. Import the latest list first, because later changes to it were lost too."),
+	notices := slices.Concat(mailing.LocalLinks(h.URL), left, mayRepeatNotice(mayRepeat),
 		counted("mailed_recently", recent, "Recipients who were already mailed in the last 24 hours: %d."),
 		counted("links_not_backed_up", unsaved, "Links that are in no backup: %d. If the server's disk fails, they stop working. Take a backup now."))
 	return gatewayv1.MailingPlan_builder{
 		Mailing: progress, Recipients: h.shown(due), Notices: notice.Protos(notices),
 		Subject: sample.Subject, Text: sample.Text, Html: letter.Standalone(sample),
 	}.Build(), err
+}
+
+func mayRepeatNotice(n int) []notice.Notice {
+	return counted("mail_may_repeat", n, "Recipients who may get this message twice, because the restore lost the record of what was "+
+		"mailed after the backup: %d. Import the latest list first, because later changes to it were lost too.")
 }
 
 // checkList refuses a mistyped name, which would select nobody.

@@ -12,8 +12,6 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
-	"pinfold/internal/organiser/attendees"
-	"pinfold/internal/organiser/letter"
 	"pinfold/internal/organiser/mailer"
 	"pinfold/internal/organiser/mailing"
 	"pinfold/internal/organiser/notice"
@@ -21,13 +19,12 @@ import (
 	"pinfold/internal/platform/retry"
 	"pinfold/internal/serve"
 	"pinfold/internal/vault"
-	"pinfold/internal/vault/gueststore"
 	"pinfold/internal/vault/jobstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
-	"pinfold/services/gateway/internal/core"
 	"pinfold/services/gateway/internal/core/eventmail"
 	"pinfold/services/gateway/internal/core/guestlist"
+	"pinfold/services/gateway/internal/core/lifecycle"
 )
 
 const (
@@ -53,7 +50,7 @@ func (h *Handler) Run(ctx context.Context) error {
 			logged = saved.GetVersion()
 			h.Logger.Info("the SMTP settings that were saved on the board override --smtp until they are reset", "server", saved.GetServer().GetAddress())
 		}
-		m, err := gueststore.Mailing(h.Vault)
+		m, err := h.latest()
 		if err != nil || !h.isRunning(m) || h.Vault.ReadyNow() != nil {
 			job.Report(ctx, err)
 			continue
@@ -112,22 +109,23 @@ type sender struct {
 	*Handler
 	mailing  *vaultv1.Mailing
 	smtp     *vaultv1.SMTPSettings // as saved when the turn began
-	audience audience
 	settings mailing.Settings
-	composer *letter.Composer
+	letters  letters
 
 	leaseEnd atomic.Pointer[time.Time]
 	caughtUp time.Time
-	sharing  map[string]int              // the number of guests with each address
 	refused  map[vault.InvitationID]bool // left for the next mailing
-	attempts map[vault.InvitationID]attempt
-	waiting  bool // the mailing shows a temporary problem
+	waiting  bool                        // the mailing shows a temporary problem
 }
 
-// attempt is a guest's message that has no final result yet.
-type attempt struct {
-	code, key string
-	record    *gatewayv1.MailRecord
+// letters is what a mailing sends.
+type letters interface {
+	// due returns the guests to mail, in order.
+	due() ([]*guestlist.Row, error)
+	// message reads a guest again, and returns their message, or nil if they are no longer due.
+	message(vault.InvitationID) (*mailer.Message, error)
+	// store records the result of a guest's latest message.
+	store(ctx context.Context, id vault.InvitationID, result mailing.Result, reason string) error
 }
 
 func (s *sender) renew(ctx context.Context) error {
@@ -164,7 +162,7 @@ func (s *sender) check() error {
 	if time.Now().After(*s.leaseEnd.Load()) {
 		return errors.New("the mail lease has expired")
 	}
-	m, err := gueststore.Mailing(s.Vault)
+	m, err := s.latest()
 	if errors.Is(err, vault.ErrEnded) || err == nil && (m.GetId() != s.mailing.GetId() || !s.isRunning(m) || !proto.Equal(m.GetOptions(), s.mailing.GetOptions())) {
 		return errStopped
 	}
@@ -175,7 +173,14 @@ func (s *sender) check() error {
 	return cmp.Or(err, savedErr, s.CheckSaver(saved))
 }
 
+// checkOpen fails once the event has closed, or for an announcement once the finish has begun.
 func (s *sender) checkOpen(ctx context.Context) error {
+	if s.mailing.GetAnnouncement() != "" {
+		if begun, _ := lifecycle.FinishBegun(s.Vault); begun { // the finish also removes the mailing, so an error can wait
+			return eventmail.ErrFinished
+		}
+		return nil
+	}
 	if err := s.CheckOpen(ctx); serve.Reason(err) == "CLOSED" {
 		return errClosed
 	}
@@ -190,10 +195,14 @@ func (s *sender) sendAll(ctx, recording context.Context) (err error) {
 	if err := cmp.Or(s.CheckURL(), s.CheckLinks(s.settings), s.checkOpen(ctx)); err != nil {
 		return asNotice(err)
 	}
-	if _, s.composer, err = s.ParseMessage(s.mailing.GetOptions().GetMessage()); err != nil {
-		return asNotice(err)
+	newLetters := s.newInvitationLetters
+	if s.mailing.GetAnnouncement() != "" {
+		newLetters = s.newAnnouncementLetters
 	}
-	s.audience, s.attempts, s.waiting = audienceOf(s.mailing, s.settings), map[vault.InvitationID]attempt{}, s.mailing.HasProblem()
+	if s.letters, err = newLetters(); err != nil {
+		return err
+	}
+	s.waiting = s.mailing.HasProblem()
 	s.Outbox.Retry()
 	d := &mailing.Delivery[vault.InvitationID]{
 		Outbox: s.Outbox, Settings: s.settings, Rate: int(optionsOf(s.mailing, s.settings).GetRate()), RetryFor: retryFor,
@@ -231,17 +240,7 @@ func (s *sender) queue(ctx context.Context) (queue []vault.InvitationID, err err
 	if err := s.CatchUp(ctx); err != nil {
 		return nil, err
 	}
-	everyone, err := s.Select(nil)
-	if err != nil {
-		return nil, err
-	}
-	s.sharing = map[string]int{}
-	for _, r := range everyone {
-		if r.State == guestlist.Ready || r.State == guestlist.Joined {
-			s.sharing[strings.ToLower(r.Email)]++
-		}
-	}
-	due, err := s.due(s.audience)
+	due, err := s.letters.due()
 	for _, r := range due {
 		if !s.refused[r.ID] {
 			queue = append(queue, r.ID)
@@ -258,49 +257,18 @@ func (s *sender) prepare(ctx context.Context, id vault.InvitationID) (*mailer.Me
 		}
 		s.caughtUp = began
 	}
-	r, invitation, err := s.Get(id)
-	if err = cmp.Or(err, s.check()); err != nil || !s.audience.isDue(&r) {
+	if err := s.check(); err != nil {
 		return nil, err
 	}
-	a := attempt{code: invitation.Code, key: mailing.Key(invitation.Link, r.Email), record: r.Mail}
-	s.attempts[id] = a
-	return s.message(invitation, a.key)
-}
-
-func (s *sender) message(to attendees.Invitation, key string) (*mailer.Message, error) {
-	address, err := mailer.NewAddress(to.Name, to.Email)
-	if err != nil {
-		return nil, err
-	}
-	content, err := s.composer.Compose(to, s.sharing[strings.ToLower(to.Email)] > 1)
-	if err != nil {
-		return nil, asNotice(err)
-	}
-	return &mailer.Message{Content: content, From: s.settings.From, ReplyTo: s.settings.ReplyTo, To: address, ID: s.audience.MessageID(key)}, nil
+	return s.letters.message(id)
 }
 
 // record stores a result.
 func (s *sender) record(ctx context.Context, id vault.InvitationID, result mailing.Result, reason string) error {
-	a, mailingID := s.attempts[id], uint64(0)
-	a.record = s.audience.After(a.record, a.key, result, reason)
-	if s.attempts[id] = a; result != mailing.Failed {
-		delete(s.attempts, id)
-	}
-	switch result {
-	case mailing.Sent, mailing.Rejected:
-		mailingID = s.audience.id
-	case mailing.Refused:
+	if result == mailing.Refused {
 		s.refused[id] = true
 	}
-	err := core.RecordSent(ctx, func(ctx context.Context) error {
-		attempted := time.Now()
-		return gueststore.Update(ctx, s.Vault, []vault.InvitationID{id}, func(_ int, g gueststore.Guest) {
-			if link := g.Link(); link != nil && g.IsCurrent(a.code) {
-				guestlist.RecordMail(link, mailingID, a.record)
-				s.caughtUp = attempted // reading back the write proves that
-			}
-		})
-	})
+	err := s.letters.store(ctx, id, result, reason)
 	if job.Report(ctx, err); err != nil || !s.waiting || result != mailing.Sent {
 		return err
 	}

@@ -3,8 +3,6 @@ package mailings
 import (
 	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"net/mail"
 	"slices"
 	"strings"
@@ -86,7 +84,7 @@ func replaceServer(stored, next *vaultv1.SMTPSettings, version uint32) error {
 	case stored.GetVersion() != version:
 		return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_STALE, "mail server: someone else has changed the settings: check them, then save again")
 	case password == "" && server.GetUser() != "":
-		return eventmail.Invalid("password", errors.New("enter the password for this server"))
+		return eventmail.Mistake("password", "no_password", "enter the password for this server")
 	}
 	stored.SetVersion(version + 1)
 	if password == "" {
@@ -113,21 +111,21 @@ func (h *Handler) parseServer(given *gatewayv1.MailServer, password string) (*va
 	}
 	for field, value := range map[string]*string{"address": &b.Address, "user": &b.User, "password": &password, "sender": &b.Sender, "reply_to": &b.ReplyTo} {
 		if *value = mailer.TidyPasted(*value); len(*value) > maxValue || strings.ContainsFunc(*value, func(r rune) bool { return r != '\t' && unicode.IsControl(r) }) {
-			return nil, eventmail.Invalid(field, fmt.Errorf("enter one line of at most %d bytes", maxValue))
+			return nil, eventmail.Mistake(field, "one_line", "enter one line of at most %d bytes", maxValue)
 		}
 	}
 	server, err := mailer.ParsePastedServer(b.Address)
 	switch {
 	case err != nil: // the value may contain a password
-		return nil, eventmail.Invalid("address", errors.New("enter a server name, such as smtp.example.org or smtp.example.org:465"))
+		return nil, eventmail.Mistake("address", "server_name", "enter a server name, such as smtp.example.org or smtp.example.org:465")
 	case server.IsPrivate() && !h.Flags.AllowPrivate:
-		return nil, eventmail.Invalid("address", fmt.Errorf("%w: %s", mailer.ErrNotPublic, mailer.NotPublicRemedy))
+		return nil, eventmail.Mistake("address", "mail_private", "%v: %s", mailer.ErrNotPublic, mailer.NotPublicRemedy)
 	case password != "" && b.User == "":
-		return nil, eventmail.Invalid("user", errors.New("enter the user name that belongs to the password"))
+		return nil, eventmail.Mistake("user", "no_user", "enter the user name that belongs to the password")
 	case b.Rate > maxRate:
-		return nil, eventmail.Invalid("rate", fmt.Errorf("enter at most %d", maxRate))
+		return nil, eventmail.Mistake("rate", "too_high", "enter at most %d", maxRate)
 	case cmp.Or(b.Sender, b.User) == "" || b.Sender == "" && !strings.Contains(b.User, "@"):
-		return nil, eventmail.Invalid("sender", errors.New("enter the address that the mail comes from"))
+		return nil, eventmail.Mistake("sender", "no_sender", "enter the address that the mail comes from")
 	}
 	b.Address = server.Address()
 	if _, _, err := eventmail.ParseSenders(b.Build()); err != nil {
@@ -164,6 +162,9 @@ func (h *Handler) GetMailSetup(ctx context.Context, _ *gatewayv1.GetMailSetupReq
 	b.Server.SetRate(uint32(settings.Rate))
 	if problem = cmp.Or(problem, err, h.CheckLinks(settings)); problem != nil {
 		b.Problem = eventmail.ProblemOf(problem)
+	}
+	if err := h.CheckSendable(); err != nil {
+		b.AnnouncementProblem = eventmail.ProblemOf(err)
 	}
 	if b.Messages, b.MessagesVersion, err = h.SavedMessages(); err != nil {
 		return nil, err
