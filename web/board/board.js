@@ -1,11 +1,11 @@
 /** The board: the organiser's console and the help desk. It makes the same calls as `pinfold admin`. */
 
 import { applyBrand } from "../lib/brand.js";
-import { button, make } from "../lib/dom.js";
+import { button } from "../lib/dom.js";
 import words from "../words/board/main.js";
 import { connect } from "./client.js";
 import { forgetDrafts } from "./drafts.js";
-import { describeError, showError } from "./errors.js";
+import { errorNodes } from "./errors.js";
 import { find } from "./parts.js";
 import { startRouter } from "./router.js";
 import { signIn } from "./signin.js";
@@ -17,9 +17,8 @@ import { Store } from "./store.js";
 
 /** @param {unknown} [error] without one, the message is cleared */
 function problem(error) {
-	const text = make("span");
-	showError(text, error);
-	find("#problem").replaceChildren(...describeError(error) ? [text, " ", button(words.close, () => problem())] : []);
+	const nodes = errorNodes(error);
+	find("#problem").replaceChildren(...nodes.length ? [...nodes, " ", button(words.close, () => problem())] : []);
 }
 
 /** Serves an operator until they are signed out. @param {import("./signin.js").Operator} operator @returns {Promise<string>} why that happened */

@@ -3,7 +3,7 @@
 import { Refused } from "../lib/api.js";
 import { button, make } from "../lib/dom.js";
 import words from "../words/board/main.js";
-import { describeError } from "./desk/action.js";
+import { describeError } from "./errors.js";
 import { linkedBadge } from "./desk/badges.js";
 import { formatID, isPinID, isWholeID, parseID, verbatim } from "./desk/format.js";
 import { drawMatch, findMatches } from "./desk/matches.js";

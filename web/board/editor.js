@@ -3,7 +3,7 @@
 import { Refused } from "../lib/api.js";
 import { button, make } from "../lib/dom.js";
 import words from "../words/board/console.js";
-import { describeError } from "./desk/action.js";
+import { describeError } from "./errors.js";
 import { loadDraft, saveDraft } from "./drafts.js";
 import { showFieldErrors } from "./field.js";
 import { merge, same } from "./merge.js";

@@ -24,8 +24,11 @@ function explain(error) {
 /** Words an error; "" if there is nothing to report. @param {any} error */
 export const describeError = error => explain(error)[0];
 
-/** Shows an error with its technical details. @param {HTMLElement} place @param {any} [error] without one, the place is emptied */
-export function showError(place, error) {
+/** Words an error, followed by any technical details. @param {any} error */
+export function errorNodes(error) {
 	const [text, detail] = explain(error);
-	fill(place, [text, detail], () => [...text ? [new Text(text)] : [], ...detail ? [technical(detail)] : []]);
+	return [...text ? [new Text(text)] : [], ...detail ? [technical(detail)] : []];
 }
+
+/** Shows an error that may repeat, without closing its details. @param {HTMLElement} place @param {any} [error] without one, the place is emptied */
+export const showError = (place, error) => fill(place, explain(error), () => errorNodes(error));

@@ -5,7 +5,8 @@ import { slot, withNode } from "../lib/message.js";
 import boardWords from "../words/board/main.js";
 import words from "../words/board/moderation.js";
 import { formatTime, zoneVersion } from "./dates.js";
-import { actionButton, describeError } from "./desk/action.js";
+import { actionButton } from "./desk/action.js";
+import { showError } from "./errors.js";
 import { accountRow } from "./desk/matches.js";
 import { knownName, loadNames, personLabel } from "./desk/names.js";
 import { describeChange, publicName, restrictionButtons, restrictionTag } from "./desk/restriction.js";
@@ -103,7 +104,7 @@ export function moderationPanel({ call, openPerson, staff }, counted) {
 		names = loaded;
 		if (open) showQueue(open);
 		if (limited) showRestricted(limited);
-		failure.textContent = describeError(results.find(result => result.status === "rejected")?.reason);
+		showError(failure, results.find(result => result.status === "rejected")?.reason);
 	}
 
 	return {

@@ -6,7 +6,7 @@ import { repairLink } from "../lib/rewritten.js";
 import consoleWords from "../words/board/console.js";
 import boardWords from "../words/board/main.js";
 import words from "../words/board/signin.js";
-import { describeError } from "./desk/action.js";
+import { describeError } from "./errors.js";
 import { more } from "./parts.js";
 import { resume } from "./signin/enrolment.js";
 import { useLink } from "./signin/link.js";

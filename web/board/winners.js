@@ -2,7 +2,7 @@
 
 import { button, fill, make } from "../lib/dom.js";
 import words from "../words/board/winners.js";
-import { describeError } from "./desk/action.js";
+import { showError } from "./errors.js";
 import { loadNames } from "./desk/names.js";
 import { actions, count } from "./parts.js";
 import { hasSteps } from "./steps.js";
@@ -40,7 +40,7 @@ function leaderboard(score, open, load, ...controls) {
 		if (mine !== turn) return undefined;
 		const { places, nextPageToken, error } = response;
 		more.hidden = !nextPageToken || size === pageSizes.length - 1;
-		failure.textContent = error ? describeError(error) : "";
+		showError(failure, error);
 		status.textContent = error || !more.hidden ? "" : nextPageToken ? words.first({ n: places.length }) : places.length ? "" : words.empty;
 		fill(list, places, () => places.map((/** @type {Message} */ place) => row(place, place[score], open)));
 		return error ? undefined : response;

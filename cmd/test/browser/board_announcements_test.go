@@ -57,9 +57,7 @@ func TestBoardAnnouncements(t *testing.T) {
 
 	o.opens("Announcements")
 	o.reads("None yet")
-	if text := evaluate[string](o.window, `document.querySelector("#announcements").innerText`); len(strings.Fields(text)) > 120 {
-		t.Errorf("the empty page has more than 120 words: %s", text)
-	}
+	o.wantBrief("main", 120)
 	o.checkPage("announcements-empty")
 	o.enters("Message to all", strings.Repeat("x", 281))
 	o.clicks("Announce now")

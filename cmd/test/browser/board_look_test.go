@@ -58,7 +58,7 @@ func TestBoardLook(t *testing.T) {
 	o.reads("Start with your logo", "There are no teams yet")
 	o.previews("10 more friends for Silver medal")
 	o.hides("accent.txt")
-	o.readsAtMost(120)
+	o.wantBrief("main", 120)
 	o.checkPage("look-empty")
 
 	o.choosesFile("#logo", "logo.png", "not an image")

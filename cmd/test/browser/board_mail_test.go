@@ -33,9 +33,7 @@ func TestBoardMail(t *testing.T) {
 	o.opens("Mail")
 	o.reads("SMTP server", "No mail server?")
 	o.until(`[...document.querySelectorAll("#mail-page h2")].find(e => e.checkVisibility()).textContent === "Mail server"`)
-	if n := len(strings.Fields(evaluate[string](o.window, `document.querySelector("#mail-page").innerText`))); n > 120 {
-		t.Errorf("the empty page has %d words, want at most 120", n)
-	}
+	o.wantBrief("main", 120)
 	o.checkPage("mail-empty")
 
 	list := []byte("Name,Email\nAna Díaz,ana@example.org\nBen Okri,ben@example.org\nCleo Park,cleo@example.org\nDai Sato,\n")

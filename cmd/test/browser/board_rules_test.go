@@ -24,15 +24,6 @@ func (o officer) pressesLabel(name string) {
 	o.keys("\r")
 }
 
-// readsAtMost checks the number of words that a page shows.
-func (o officer) readsAtMost(limit int) {
-	o.Helper()
-	text := evaluate[string](o.window, `document.querySelector("main").innerText`)
-	if n := len(strings.Fields(text)); n > limit {
-		o.Errorf("the page has %d words, want at most %d:\n%s", n, limit, text)
-	}
-}
-
 // unfolds opens the section with this title.
 func (o officer) unfolds(title string) {
 	o.Helper()
@@ -53,7 +44,7 @@ func TestBoardRules(t *testing.T) {
 	ben.opens("Dates and awards")
 	ana.holds("Time zone", "Asia/Tokyo")
 	ana.reads("Enter the first and last day", "An attendee who has met")
-	ana.readsAtMost(120)
+	ana.wantBrief("main", 120)
 	ana.savePage("rules-empty")
 	ana.unfolds("Backgrounds")
 	ben.unfolds("Backgrounds")

@@ -88,15 +88,13 @@ func (o officer) downloads(t *testing.T, button, name string) string {
 //go:embed scripts/developer.js
 var developerText string
 
-// isShort checks that a page shows at most 120 words besides the menu.
-func (o officer) isShort() {
+// wantBrief checks the number of visible words in an element.
+func (o officer) wantBrief(selector string, limit int) {
 	o.Helper()
-	const most = 120
-	text := evaluate[string](o.window, `document.querySelector("main").innerText`)
-	if n := len(strings.Fields(text)); n > most {
-		o.Errorf("the page has %d words, want at most %d:\n%s", n, most, text)
-	} else {
-		o.Logf("%s has %d words", evaluate[string](o.window, `location.hash`), n)
+	text := evaluate[string](o.window, fmt.Sprintf(`document.querySelector(%q).innerText`, selector))
+	n := len(strings.Fields(text))
+	if o.Logf("%s of %s has %d words", selector, evaluate[string](o.window, `location.hash`), n); n > limit {
+		o.Errorf("want at most %d words:\n%s", limit, text)
 	}
 }
 

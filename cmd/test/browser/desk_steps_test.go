@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/url"
 	"regexp"
-	"strings"
 	"testing"
 
 	"github.com/chromedp/chromedp"
@@ -49,15 +48,6 @@ func (o officer) wantNoIDs() {
 	o.Helper()
 	if id := rawID.FindString(evaluate[string](o.window, `document.body.innerText`)); id != "" {
 		o.Errorf("the page shows the id %s", id)
-	}
-}
-
-// wantBrief checks the number of visible words in an element.
-func (o officer) wantBrief(selector string, limit int) {
-	o.Helper()
-	text := evaluate[string](o.window, fmt.Sprintf(`document.querySelector(%q).innerText`, selector))
-	if n := len(strings.Fields(text)); n > limit {
-		o.Errorf("%s has %d words, want at most %d: %s", selector, n, limit, text)
 	}
 }
 

@@ -22,8 +22,6 @@ import { isLocal } from "../parts.js";
  * @property {() => HTMLElement[] | Promise<HTMLElement[]>} [fields] more content for the confirmation dialog
  */
 
-export { describeError } from "../errors.js";
-
 /** A required choice. @param {string} label @param {Record<string, string>} options texts by value */
 export const choice = (label, options) => make("label", {}, label, make("select", { required: true }, make("option", { value: "" }),
 	...Object.entries(options).map(([value, text]) => make("option", { value }, text))));

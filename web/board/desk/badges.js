@@ -5,7 +5,7 @@ import { loadPublicURL, publicURL } from "../../lib/site.js";
 import { lang } from "../../lib/words.js";
 import words from "../../words/board/main.js";
 import { formatTime } from "../dates.js";
-import { describeError } from "./action.js";
+import { describeError, errorNodes } from "../errors.js";
 import { correctNameButton } from "./correctname.js";
 import { isLocal } from "../parts.js";
 
@@ -47,7 +47,7 @@ async function showPrintout(call, { id }, { name = "", organisation = "" } = {})
 			await printout.decode();
 			if (mine === turn) [shown, preview.hidden] = [chosen, false];
 		} catch (failure) {
-			if (mine === turn) error.textContent = describeError(failure);
+			if (mine === turn) error.replaceChildren(...errorNodes(failure));
 		}
 		return mine === turn && shown === chosen;
 	}

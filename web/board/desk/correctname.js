@@ -3,7 +3,7 @@
 import { Refused } from "../../lib/api.js";
 import { ask, button, make } from "../../lib/dom.js";
 import words from "../../words/board/main.js";
-import { describeError } from "./action.js";
+import { describeError } from "../errors.js";
 import { verbatim } from "./format.js";
 
 /** @param {unknown} error */

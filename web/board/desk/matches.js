@@ -3,7 +3,7 @@
 import { button, make } from "../../lib/dom.js";
 import boardWords from "../../words/board/main.js";
 import words from "../../words/board/moderation.js";
-import { describeError } from "./action.js";
+import { describeError } from "../errors.js";
 import { joinState, matchRow } from "./invitation.js";
 import { publicName, restrictionTag } from "./restriction.js";
 

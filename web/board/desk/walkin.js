@@ -3,7 +3,8 @@
 import { randomCode } from "../../lib/code.js";
 import { ask, make } from "../../lib/dom.js";
 import words from "../../words/board/main.js";
-import { describeError, showCode } from "./action.js";
+import { showCode } from "./action.js";
+import { errorNodes } from "../errors.js";
 import { verbatim } from "./format.js";
 import { matchRow } from "./invitation.js";
 import { findSamePerson } from "./sameperson.js";
@@ -61,7 +62,7 @@ export async function walkIn(call, maySearch) {
 			}
 			[invitation, error.textContent] = [undefined, words.changedElsewhere];
 		} catch (failure) {
-			error.textContent = describeError(failure);
+			error.replaceChildren(...errorNodes(failure));
 			if (!error.textContent) return undefined; // the operator was signed out
 		}
 	}

@@ -5,7 +5,7 @@ import { toHex } from "../../../lib/bytes.js";
 import { make } from "../../../lib/dom.js";
 import words from "../../../words/board/announcements.js";
 import { formatTime, instantOf, localInput } from "../../dates.js";
-import { describeError } from "../../desk/action.js";
+import { errorNodes } from "../../errors.js";
 import { loadDraft, saveDraft } from "../../drafts.js";
 import { field, FieldErrors, showFieldErrors } from "../../field.js";
 import { actions, announce } from "../../parts.js";
@@ -79,7 +79,7 @@ export function announcementForm({ api, store, operator: { games } }) {
 		showFieldErrors(fields, undefined);
 		await post().catch(caught => {
 			const error = caught?.name === "TimeoutError" ? new Refused({ code: "deadline_exceeded" }) : translated(caught);
-			if (!showFieldErrors(fields, error)) failure.textContent = describeError(error);
+			if (!showFieldErrors(fields, error)) failure.replaceChildren(...errorNodes(error));
 		});
 		submit.ariaDisabled = "false";
 	});

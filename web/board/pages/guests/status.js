@@ -4,7 +4,7 @@ import { Refused } from "../../../lib/api.js";
 import { make } from "../../../lib/dom.js";
 import words from "../../../words/board/guests.js";
 import { fromNow } from "../../dates.js";
-import { describeError } from "../../desk/action.js";
+import { describeError } from "../../errors.js";
 import { callout, chip } from "../../parts.js";
 
 /**

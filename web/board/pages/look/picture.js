@@ -4,7 +4,7 @@ import { Refused } from "../../../lib/api.js";
 import { button, confirmDanger, make } from "../../../lib/dom.js";
 import shared from "../../../words/board/console.js";
 import words from "../../../words/board/look.js";
-import { describeError } from "../../desk/action.js";
+import { describeError } from "../../errors.js";
 import { actions, announce, progress, technical } from "../../parts.js";
 import { fileButton, imageTypes, uploadable } from "./files.js";
 import { branding, imageOf, itemIn, reload, removal, save, send, sourceLine } from "./items.js";

@@ -3,7 +3,7 @@
 import { Refused } from "../../../lib/api.js";
 import { make } from "../../../lib/dom.js";
 import words from "../../../words/board/mail.js";
-import { describeError } from "../../desk/action.js";
+import { describeError } from "../../errors.js";
 import { FieldErrors } from "../../field.js";
 import { callout, technical } from "../../parts.js";
 

@@ -5,7 +5,7 @@ import { refreshBrand } from "../../../lib/brand.js";
 import { button, make, save } from "../../../lib/dom.js";
 import lookWords from "../../../words/board/look.js";
 import words from "../../../words/board/rules.js";
-import { describeError } from "../../desk/action.js";
+import { describeError } from "../../errors.js";
 import { loadDraft, saveDraft } from "../../drafts.js";
 import { actions, announce, callout, card, more, progress, technical } from "../../parts.js";
 import { exportLook, importLook, lossesOfLook } from "../look/transfer.js";

@@ -6,7 +6,7 @@ import { loadPublicURL, publicURL } from "../../../lib/site.js";
 import accessWords from "../../../words/board/signin.js";
 import words from "../../../words/board/staff.js";
 import { endOfDay, formatTime } from "../../dates.js";
-import { describeError } from "../../desk/action.js";
+import { errorNodes } from "../../errors.js";
 import { field, FieldErrors, select, showFieldErrors } from "../../field.js";
 import { accessOf, allRoles, deskRoles } from "../../signin/access.js";
 import { source } from "./revoke.js";
@@ -94,7 +94,7 @@ export function addForm(board) {
 		event.preventDefault();
 		if (submit.ariaDisabled === "true") return;
 		[submit.ariaDisabled, failure.textContent] = ["true", ""];
-		await create().catch(error => showFieldErrors(fields, error) || (failure.textContent = describeError(error)));
+		await create().catch(error => showFieldErrors(fields, error) || failure.replaceChildren(...errorNodes(error)));
 		submit.ariaDisabled = "false";
 	}
 
