@@ -105,11 +105,11 @@ export function editor({ store, operator: { games } }, { name, fields, layout, r
 			show(draft?.base ?? stored, draft?.edits ?? {});
 		}
 		const before = /** @type {Stored} */ (base).values, merged = merge(before, values(), stored.values);
-		// A password must not go to a server that the organiser has not seen, so it collides with every change.
-		const collisions = edited().some(([, one]) => one.secret)
+		// A password belongs to the server on screen, so the form stays as it is and collides with every change.
+		const whole = edited().some(([, one]) => one.secret), collisions = whole
 			? entries.filter(([key]) => !same(before[key], stored.values[key])).map(([field]) => ({ field, theirs: stored.values[field] })) : merged.collisions;
 		if (collisions.length) showConflict({ ...theirChanges, ...Object.fromEntries(collisions.map(describe)) }, true);
-		show(stored, merged.values);
+		show(stored, whole ? values() : merged.values);
 	}
 
 	const render = () => void (submit.ariaDisabled === "true" || follow());

@@ -51,10 +51,10 @@ function leaderboard(score, open, load, ...controls) {
 
 /** @param {Pick<import("./router.js").Board, "may" | "store"> & { call: import("./board.js").Call, openPerson: (wearer: string) => unknown }} tools */
 export function winnersPanel({ call, may, store, openPerson }) {
-	/** Loads a leaderboard. It has names only for the role support, so other roles get the wall's. @param {string} method @param {Message} request */
+	/** Loads a leaderboard. It lacks names that only the wall shows, and has none for other roles than support. @param {string} method @param {Message} request */
 	async function load(method, request) {
 		const response = await call(`GatewayService/${method}`, { ...request, withNames: true }), /** @type {Message[]} */ places = response.places;
-		const names = may("support") ? {} : await loadNames(call, places.map(place => place.wearer));
+		const names = await loadNames(call, places.filter(place => !place.name && !place.restricted && !place.unreadable).map(place => place.wearer));
 		for (const place of places) place.name ||= names[place.wearer]?.publicName;
 		return response;
 	}

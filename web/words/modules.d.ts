@@ -64,7 +64,7 @@ declare module "*/words/board/announcements.js" {
 			"too_long": Template<"limit">;
 			"too_many": Template<"limit">;
 			"too_many_lines": Template<"limit">;
-		} & Phrases<"character" | "empty" | "past" | "too_late">;
+		} & Phrases<"character" | "empty" | "link" | "past" | "too_late">;
 		"readyMeans": Template<"day">;
 		"scheduled": Template<"time">;
 	} & Phrases<"again" | "finished" | "language" | "later" | "listTitle" | "mail" | "noTime" | "none" | "onWall" | "pending" | "post" | "posted" | "readyTitle" | "schedule" | "shown" | "text" | "time" | "useReady" | "wall" | "withdraw" | "withdrawn">;
@@ -349,7 +349,7 @@ declare module "*/words/board/mail.js" {
 			"placeholders": Phrases<"dates" | "event" | "link" | "name" | "organisation" | "ticket">;
 			"reminder": Phrases<"name" | "subject" | "text">;
 		} & Phrases<"language" | "languageHint" | "placeholderList" | "preview" | "previewHint" | "previewInvalid" | "sampleQR" | "save" | "title" | "useDefault" | "which" | "whileSending">;
-		"notices": Phrases<"announcement_has_link" | "announcement_pending" | "announcement_withdrawn" | "event_closed" | "event_finished" | "local_links" | "mail_not_configured" | "mail_restored" | "mail_saver_revoked" | "mail_test_domain" | "no_public_url">;
+		"notices": Phrases<"announcement_pending" | "announcement_withdrawn" | "event_closed" | "event_finished" | "local_links" | "mail_not_configured" | "mail_restored" | "mail_saver_revoked" | "mail_test_domain" | "no_public_url">;
 		"sending": {
 			"failed": Template<"n">;
 			"left": Template<"time">;

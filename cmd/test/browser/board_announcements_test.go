@@ -124,10 +124,10 @@ func TestBoardAnnouncements(t *testing.T) {
 	o.clicks("Edit and announce again")
 	o.holds("Message to all", lunch)
 
-	t.Log("After closing, the ready message names the advised day for the finish")
+	t.Log("After closing, the ready message names the last day before the advised finish")
 	closed := time.Now().Add(-time.Minute)
 	e.SetClosing(t, client.UnixMilli(closed.UnixMilli()), time.Hour)
-	day := closed.In(tokyo).AddDate(0, 0, 30)
+	day := closed.In(tokyo).AddDate(0, 0, 29)
 	o.reads("Use the ready message")
 	o.until(`location.hash = "#announcements?ready=contacts"`)
 	o.until(labelled("Message to all") + fmt.Sprintf(`.value.startsWith("Save your contacts by %s.")`, day.Format("January 2, 2006")))

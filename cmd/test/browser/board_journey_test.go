@@ -29,6 +29,14 @@ Dev Patel,dev@example.org,Northwind
 Eva Novak,,Acme
 `
 
+// shopOrders is the wrong file. Its first buyer is also a guest.
+const shopOrders = `Name,Email,Financial Status,Billing Name
+#1001,ana@example.org,paid,Ana Silva
+#1002,finn@example.org,paid,Finn Berg
+#1003,gita@example.org,refunded,Gita Rao
+#1004,hugo@example.org,paid,Hugo Blanc
+`
+
 // console is an event that two organisers and a desk run from their browsers.
 type console struct {
 	t               *testing.T
@@ -58,7 +66,8 @@ func (c *console) signIn(link string) {
 	c.desk.enrols()
 }
 
-// setUp has Olga choose the dates and the look, while Pia imports and mails the guests. It returns the mailed links by address.
+// setUp has Olga choose the dates and the look, while Pia imports a wrong list and the right one, and mails the guests.
+// It returns the mailed links by address.
 func (c *console) setUp() map[string]string {
 	olga, pia := c.olga, c.pia
 	olga.opens("Dates and awards")
@@ -81,6 +90,18 @@ func (c *console) setUp() map[string]string {
 	c.picture(olga, "console-look")
 
 	pia.opens("Guests")
+	pia.press("Import a list")
+	pia.choosesFile("#guest-file", "orders.csv", shopOrders)
+	pia.reads("What will change in Attendees", "Gita Rao")
+	c.picture(pia, "console-import")
+	pia.clicks("Import")
+	pia.reads("Imported into Attendees", "Finn Berg")
+	olga.opens("Guests")
+	olga.clicks("Undo import")
+	olga.reads("has not mailed anyone", "3 guests whom it added are deleted")
+	olga.clicks("Undo the import")
+	olga.reads("The import is undone")
+	pia.until(`!document.querySelector("#guests").innerText.includes("Finn Berg")`)
 	pia.press("Import a list")
 	pia.choosesFile("#guest-file", "attendees.csv", harbourGuests)
 	pia.reads("What will change in Attendees")
@@ -113,7 +134,7 @@ func (c *console) setUp() map[string]string {
 	return links
 }
 
-// meet has two guests join from their mail and meet.
+// meet has two guests join from their mail, meet and read an announcement.
 func (c *console) meet(links map[string]string) {
 	ana, ben := joinInvited(c.browser, c.t, links["ana@example.org"], "Ana Silva"), joinInvited(c.browser, c.t, links["ben@example.org"], "Ben Okafor")
 	ana.until(`document.querySelector(".brand").innerText === "Harbour Week" && document.querySelector(".brand img").naturalWidth &&
@@ -121,6 +142,14 @@ func (c *console) meet(links map[string]string) {
 	ben.connectTo(ana.scan())
 	ana.hasFriends(1)
 	ben.hasFriends(1)
+	const lunch = "Lunch is served on the terrace."
+	c.olga.opens("Announcements")
+	c.olga.announces(lunch)
+	ana.showsAnnouncement(lunch)
+	ben.showsAnnouncement(lunch)
+	c.pia.opens("Announcements")
+	c.pia.withdraws(lunch)
+	ana.showsAnnouncement("")
 	c.olga.opens("Overview")
 	c.olga.until(`[...document.querySelectorAll("#overview .tiles strong")].map(e => e.textContent).join() === "5,4,2,2"`)
 }
@@ -183,6 +212,20 @@ func TestBoardJourney(t *testing.T) {
 		t.Errorf("the report has these totals:\n%s", totals)
 	}
 
+	t.Log("The guests are told to save their contacts")
+	olga.press("Tell attendees to save their contacts")
+	olga.until(labelled("Message to all") + `.value.startsWith("Save your contacts by")`)
+	olga.clicks("Announce now")
+	olga.press("Mail it")
+	olga.clicks("Mail the announcement")
+	olga.clicks("Send now")
+	olga.reads("Nobody is waiting for this announcement", "4 of 4 sent")
+	for _, m := range c.smtp.Take(t) {
+		if !strings.Contains(m.Text, "Save your contacts by") || m.Header.Get("List-Unsubscribe") == "" {
+			t.Errorf("the mail %q lacks the announcement or the unsubscribe link", m.Subject)
+		}
+	}
+
 	t.Log("A member who is revoked after the last backup stays out after a restore")
 	olga.opens("Dates and awards")
 	setup := olga.downloads(t, "Download the set-up", "harbour-days-setup.json")
@@ -196,6 +239,8 @@ func TestBoardJourney(t *testing.T) {
 	harness.Await(t, "the restored server", func() bool { return run("pinfold status --ready gateway >/dev/null 2>&1; echo $?") == "0\n" })
 	olga.opens("Guests")
 	olga.reads("Joined 2", "Mail is failing") // Pia saved the mail server, and is revoked
+	olga.opens("Announcements")
+	olga.reads("Save your contacts by")
 	pia.browse(board + "?lang=en")
 	pia.reads("Your access was revoked.")
 	run("kill $!; wait $!; cd ..")

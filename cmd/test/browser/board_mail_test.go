@@ -146,6 +146,11 @@ func TestBoardMail(t *testing.T) {
 	}
 	refuse(map[string]error{"p1@example.org": smtptest.Reply(550, "5.4.5 Daily sending quota exceeded")})
 
+	second.opens("Results")
+	second.clicks("Close the event now")
+	second.until(`document.querySelector("dialog p").textContent.includes("2 attendees get their contacts by mail")`)
+	second.clicks("Cancel")
+	second.opens("Mail")
 	harness.MustRun(t, "admin", "wind-down", "--yes", "--gateway", e.At.Gateway, "--token", harness.WriteFile(t, filepath.Join(t.TempDir(), "token"), e.OperatorToken(t, "direct")))
 	second.reads("The event has closed")
 	second.until(`!document.body.innerText.includes("Send a reminder")`)

@@ -20,9 +20,6 @@ type Announcement struct {
 	URL string
 }
 
-// HasPersonalLink reports whether a text contains a link that joins the event or signs in.
-func HasPersonalLink(text string) bool { return strings.Contains(text, "#pin=") }
-
 func (a Announcement) body(s say) body {
 	b := s.body("announcement", "text", shorten(oneLine(strings.SplitN(strings.TrimSpace(a.Text), "\n", 2)[0])))
 	b.URL = a.URL

@@ -118,7 +118,7 @@ func parseLine(raw string) (l line, err error) {
 	if found := foreignPlaceholder.FindString(raw); found != "" {
 		return nil, mistake("unknown_placeholder", found, "%q is not a placeholder: %s", found, placeholderHelp)
 	}
-	if HasPersonalLink(raw) {
+	if strings.Contains(raw, "#pin=") {
 		return nil, mistake("personal_link", "{link}", "everyone would get this invitation link: replace it with {link}")
 	}
 	end := 0

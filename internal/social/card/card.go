@@ -173,7 +173,7 @@ func ForWall(c *cardv1.Card) *cardv1.Shown {
 // PinOnWall reports whether the wall may show the wearer's enamel pin, their team and the name that their friends see.
 func PinOnWall(c *cardv1.Card) bool { return c.GetPinOnWall() && ForWall(c) != nil }
 
-// InPublic is like [ForEveryone], but includes a name that only friends and the wall show. Attendees' leaderboards must not use it.
+// InPublic is like [ForEveryone], but includes a name that only friends and the wall show. Leaderboards must not use it.
 func InPublic(c *cardv1.Card) *cardv1.Shown {
 	if !PinOnWall(c) {
 		return ForEveryone(c)

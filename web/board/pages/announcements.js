@@ -56,7 +56,7 @@ export function page(board) {
 		[none.hidden, list.hidden, undo.hidden] = [!all || all.length > 0 || !!withdrawn, !all?.length, !withdrawn];
 		fill(undo, withdrawn?.id ?? "", () => withdrawn ? [offerAgain(withdrawn)] : []);
 		arrange(list, (all ?? []).map(one => [`${one.id} ${one.pending} ${zoneVersion}`, () => row(one)]));
-		ready.render(lifecycle);
+		ready.render(lifecycle, board.store.now());
 	}
 
 	return {

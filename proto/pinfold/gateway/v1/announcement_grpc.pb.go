@@ -37,7 +37,7 @@ type AnnouncementServiceClient interface {
 	// PostAnnouncement stores an announcement. Every gateway shows it within five seconds of its time. Repeating a call
 	// has no further effect, even after a withdrawal. The call fails with `STALE` if another announcement has the id, and
 	// with `CLOSED` after the finish. For `MALFORMED`, the metadata has a `field` and a `problem`: `empty`, `too_long`,
-	// `too_many_lines`, `character`, `past`, `too_late`, or `too_many` if the event already has 50 announcements.
+	// `too_many_lines`, `character`, `link`, `past`, `too_late`, or `too_many` if the event already has 50 announcements.
 	PostAnnouncement(ctx context.Context, in *PostAnnouncementRequest, opts ...grpc.CallOption) (*PostAnnouncementResponse, error)
 	// WithdrawAnnouncement permanently removes an announcement from apps and the wall. The call is idempotent.
 	WithdrawAnnouncement(ctx context.Context, in *WithdrawAnnouncementRequest, opts ...grpc.CallOption) (*WithdrawAnnouncementResponse, error)
@@ -94,7 +94,7 @@ type AnnouncementServiceServer interface {
 	// PostAnnouncement stores an announcement. Every gateway shows it within five seconds of its time. Repeating a call
 	// has no further effect, even after a withdrawal. The call fails with `STALE` if another announcement has the id, and
 	// with `CLOSED` after the finish. For `MALFORMED`, the metadata has a `field` and a `problem`: `empty`, `too_long`,
-	// `too_many_lines`, `character`, `past`, `too_late`, or `too_many` if the event already has 50 announcements.
+	// `too_many_lines`, `character`, `link`, `past`, `too_late`, or `too_many` if the event already has 50 announcements.
 	PostAnnouncement(context.Context, *PostAnnouncementRequest) (*PostAnnouncementResponse, error)
 	// WithdrawAnnouncement permanently removes an announcement from apps and the wall. The call is idempotent.
 	WithdrawAnnouncement(context.Context, *WithdrawAnnouncementRequest) (*WithdrawAnnouncementResponse, error)

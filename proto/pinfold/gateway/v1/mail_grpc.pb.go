@@ -58,7 +58,7 @@ type MailServiceClient interface {
 	StartMailing(ctx context.Context, in *StartMailingRequest, opts ...grpc.CallOption) (*MailingPlan, error)
 	// MailAnnouncement is `StartMailing` for an announcement of `AnnouncementService`, and works until the finish. Each
 	// mailbox gets an announcement once, however often the call is repeated. The metadata `notice` of a refusal is
-	// `announcement_withdrawn`, `announcement_pending` or `announcement_has_link`, or a code of `MailSetup.problem`.
+	// `announcement_withdrawn` or `announcement_pending`, or a code of `MailSetup.problem`.
 	MailAnnouncement(ctx context.Context, in *MailAnnouncementRequest, opts ...grpc.CallOption) (*MailingPlan, error)
 	// GetMailing returns the latest mailing and its progress. The result is empty once the event is finished.
 	GetMailing(ctx context.Context, in *GetMailingRequest, opts ...grpc.CallOption) (*Mailing, error)
@@ -214,7 +214,7 @@ type MailServiceServer interface {
 	StartMailing(context.Context, *StartMailingRequest) (*MailingPlan, error)
 	// MailAnnouncement is `StartMailing` for an announcement of `AnnouncementService`, and works until the finish. Each
 	// mailbox gets an announcement once, however often the call is repeated. The metadata `notice` of a refusal is
-	// `announcement_withdrawn`, `announcement_pending` or `announcement_has_link`, or a code of `MailSetup.problem`.
+	// `announcement_withdrawn` or `announcement_pending`, or a code of `MailSetup.problem`.
 	MailAnnouncement(context.Context, *MailAnnouncementRequest) (*MailingPlan, error)
 	// GetMailing returns the latest mailing and its progress. The result is empty once the event is finished.
 	GetMailing(context.Context, *GetMailingRequest) (*Mailing, error)

@@ -1417,7 +1417,7 @@ type Place_builder struct {
 	Wearer string
 	// The number of current friends.
 	Friends uint32
-	// The name, if the wearer's card shows it to everyone, or on the wall for `with_names`. Only the gateway sets this field.
+	// The name, if the wearer's card shows it to everyone. Only the gateway sets this field.
 	Name string
 	// The organisation, if the wearer's card shows it to everyone. Only the gateway sets this field.
 	Organisation string

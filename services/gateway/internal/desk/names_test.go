@@ -76,16 +76,16 @@ func TestNamesForStaff(t *testing.T) {
 	}
 	want("Ana/ /Benjamin Cleo/ Dan/", "Ana/ / / Dan/", "Ana Dan")
 
-	t.Log("The desk's ranking has the wall's name, and an attendee's does not")
+	t.Log("No ranking has a name that only the wall shows")
 	eventtest.SetQRTaps(t, e.OperatorWith(t, "direct"), true, 0)
 	request := rewardsv1.ListLeaderboardRequest_builder{WithNames: true, MinSeq: ana.Meet(ben)}
-	for name, caller := range map[string]gatewayv1.GatewayServiceClient{
-		"Ana": gatewayv1.NewGatewayServiceClient(e.OperatorWith(t, "support")), "": gatewayv1.NewGatewayServiceClient(ben.Session),
+	for _, caller := range []gatewayv1.GatewayServiceClient{
+		gatewayv1.NewGatewayServiceClient(e.OperatorWith(t, "support")), gatewayv1.NewGatewayServiceClient(ben.Session),
 	} {
 		list, err := caller.ListLeaderboard(ctx, request.Build())
 		e.Must(err)
-		if !slices.ContainsFunc(list.GetPlaces(), func(p *rewardsv1.Place) bool { return p.GetWearer() == ana.ID() && p.GetName() == name }) {
-			t.Errorf("got %v, want a place with the name %q", list, name)
+		if !slices.ContainsFunc(list.GetPlaces(), func(p *rewardsv1.Place) bool { return p.GetWearer() == ana.ID() && p.GetName() == "" }) {
+			t.Errorf("got %v, want a place without a name", list)
 		}
 	}
 

@@ -86,6 +86,7 @@ func TestAnnouncementMailRecipients(t *testing.T) {
 	e.divert("fay")
 	e.RedeemOnNewPhone(fay)
 	e.divert("gus")
+	e.RedeemOnNewPhone(e.JoinCode()) // no invitation has her address
 	before := fmt.Sprint(e.Guests(gatewayv1.GuestSelection_builder{}))
 
 	id := e.postForMail("Lunch is in <b>hall</b> {2}.\nSee https://example.org/map", 0)
@@ -97,7 +98,8 @@ func TestAnnouncementMailRecipients(t *testing.T) {
 	}
 	plan, received := e.wantAnnounced(announcementMail{Announcement: id, Language: "fr"}, "ana ida")
 	if got := eventtest.NoticeCodes(plan.GetNotices()); !slices.Equal(got, []string{"announcement_no_address", "announcement_held"}) ||
-		plan.GetMailing().GetRemaining() != 2 || !strings.Contains(received[0].Text, "Ne plus recevoir") || strings.Contains(received[0].Text, "#pin=") {
+		plan.GetNotices()[0].GetCount() != 2 || plan.GetMailing().GetRemaining() != 2 ||
+		!strings.Contains(received[0].Text, "Ne plus recevoir") || strings.Contains(received[0].Text, "#pin=") {
 		t.Errorf("got %v and %v", plan, received[0].Text)
 	}
 	e.wantAnnounced(announcementMail{Announcement: id}, "")

@@ -228,6 +228,7 @@ func TestAnnouncementsAfterClosing(t *testing.T) {
 		"text too_long":       {Text: strings.Repeat("é", 281)},
 		"text too_many_lines": {Text: strings.Repeat("a\n", 7)},
 		"text character":      {Text: "a\u202eb"},
+		"text link":           {Text: "Join at https://pins.example.org/%23pin=0123456789ABCDEF"},
 		"due_ms past":         {Text: "a", DueMs: e.Now().Add(-time.Hour).UnixMilli()},
 		"due_ms too_late":     {Text: "a", DueMs: e.Now().AddDate(2, 0, 0).UnixMilli()},
 	} {

@@ -10,7 +10,7 @@ import { actions, card } from "../../parts.js";
 
 /** @param {ReturnType<typeof import("./form.js").announcementForm>} form */
 export function readyMessage(form) {
-	/** The advised day for the finish, or 0 while the card is hidden. */
+	/** The last whole day before the advised finish, or 0 while the card is hidden. */
 	let dayMs = 0;
 	/** The text that was last put into the form. A change of language replaces it unless it was edited. */
 	let used = "";
@@ -31,9 +31,9 @@ export function readyMessage(form) {
 
 	return {
 		element, use,
-		/** @param {import("../../../lib/messages.js").Lifecycle | undefined} lifecycle */
-		render(lifecycle) {
-			dayMs = lifecycle?.stage === "STAGE_UPLOADING" || lifecycle?.stage === "STAGE_CLOSED" ? Number(lifecycle.finishAdvisedMs) : 0;
+		/** @param {import("../../../lib/messages.js").Lifecycle | undefined} lifecycle @param {number} now */
+		render(lifecycle, now) {
+			dayMs = lifecycle?.stage === "STAGE_UPLOADING" || lifecycle?.stage === "STAGE_CLOSED" ? Math.max(now, Number(lifecycle.finishAdvisedMs) - 86_400_000) : 0;
 			element.hidden = !dayMs;
 			means.textContent = words.readyMeans({ day: formatDay(dayMs) });
 		},

@@ -36,7 +36,15 @@ export async function reload({ store }) {
 }
 
 /** Saves an item. @param {Board} board @param {SaveRequest} request @param {BlobPart} [data] */
-export const save = (board, request, data) => send(board, request, data).finally(() => reload(board));
+export async function save(board, request, data) {
+	try {
+		const response = await send(board, request, data);
+		if (request.item === "logo" && request.change) await saveLogoHasName(board, false); // the answer was about the logo that has gone
+		return response;
+	} finally {
+		await reload(board);
+	}
+}
 
 /** Saves whether the logo contains the name. The last answer wins. @param {Board} board @param {boolean} answer */
 export async function saveLogoHasName(board, answer) {

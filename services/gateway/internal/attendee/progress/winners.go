@@ -45,7 +45,7 @@ func nameForDesk[P place](ctx context.Context, v *vault.Vault, places []P) {
 		}
 		p.SetUnreadable(false)
 		p.SetUnlisted(own.GetUnlisted() || own.GetGhost())
-		if shown := card.InPublic(own); !restricted {
+		if shown := card.ForEveryone(own); !restricted {
 			p.SetName(shown.GetName())
 			p.SetOrganisation(shown.GetOrganisation())
 		}

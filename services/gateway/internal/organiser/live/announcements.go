@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -98,6 +99,9 @@ func (h *Announcer) WithdrawAnnouncement(
 	return &gatewayv1.WithdrawAnnouncementResponse{}, nil
 }
 
+// privateLink matches a link that joins the event or signs in, also after a mail program has encoded it.
+var privateLink = regexp.MustCompile(`(?i)(#|%23)(pin|staff|token)(=|%3D)`)
+
 // cleanText returns the text to store. It allows the same characters as a card.
 func cleanText(text string) (string, error) {
 	text = strings.TrimSpace(card.TidyText(text))
@@ -108,6 +112,8 @@ func cleanText(text string) (string, error) {
 		return "", invalid("text", "too_long", maxLength, fmt.Sprintf("has %d characters: shorten it to %d", length, maxLength))
 	case lines > maxLines:
 		return "", invalid("text", "too_many_lines", maxLines, fmt.Sprintf("has %d lines: use at most %d", lines, maxLines))
+	case privateLink.MatchString(text):
+		return "", invalid("text", "link", 0, "has a link that joins the event or signs in: remove it")
 	}
 	text, err := card.CleanNote(text, true)
 	if err != nil {

@@ -24,9 +24,6 @@ import (
 var (
 	errWithdrawn = notice.Notice{Code: "announcement_withdrawn", Text: "The announcement was withdrawn, so it is no longer mailed."}
 	errPending   = notice.Notice{Code: "announcement_pending", Text: "The announcement is scheduled. Mail it once it has appeared."}
-	errHasLink   = notice.Notice{
-		Code: "announcement_has_link", Text: "The announcement contains someone's personal link. Withdraw it, and post it again without the link.",
-	}
 )
 
 // MailAnnouncement implements MailService.
@@ -93,7 +90,7 @@ func (h *Handler) announcementProgress(m *vaultv1.Mailing, b *gatewayv1.Mailing_
 }
 
 // planAnnouncement is plan for an announcement.
-func (h *Handler) planAnnouncement(m, previous *vaultv1.Mailing, dryRun bool) (*gatewayv1.MailingPlan, error) {
+func (h *Handler) planAnnouncement(ctx context.Context, m, previous *vaultv1.Mailing, dryRun bool) (*gatewayv1.MailingPlan, error) {
 	refuse := func(reason gatewayv1.Reason, err error) (*gatewayv1.MailingPlan, error) {
 		if n, ok := errors.AsType[notice.Notice](err); ok {
 			return nil, guestlist.Refuse(codes.FailedPrecondition, reason, n)
@@ -107,8 +104,6 @@ func (h *Handler) planAnnouncement(m, previous *vaultv1.Mailing, dryRun bool) (*
 	switch sendable := h.CheckSendable(); {
 	case err != nil:
 		return refuse(gatewayv1.Reason_REASON_STALE, err)
-	case letter.HasPersonalLink(a.Text):
-		return refuse(gatewayv1.Reason_REASON_NOT_ALLOWED, errHasLink)
 	case dryRun:
 	case sendable != nil:
 		return refuse(gatewayv1.Reason_REASON_NOT_CONFIGURED, notice.Of(sendable, "mail_failed"))
@@ -119,6 +114,15 @@ func (h *Handler) planAnnouncement(m, previous *vaultv1.Mailing, dryRun bool) (*
 	c, err := h.announcementProgress(m, &b)
 	if err != nil {
 		return nil, err
+	}
+	everyone, err := h.SelectEveryone(ctx, optionsOf(m, mailing.Settings{}).GetSelection())
+	if err != nil {
+		return nil, err
+	}
+	for _, r := range everyone {
+		if !r.IsInvited() && r.Origin != guestlist.Erased {
+			c.leftOut[hasNoAddress]++
+		}
 	}
 	composer, err := letter.NewPersonal(h.Look())
 	if err != nil {

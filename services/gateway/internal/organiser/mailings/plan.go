@@ -123,7 +123,7 @@ func (h *Handler) progress(m *vaultv1.Mailing) (*gatewayv1.Mailing, []*guestlist
 // plan describes what a mailing would send. Unless this is a dry run, it fails if nothing can be sent.
 func (h *Handler) plan(ctx context.Context, m, previous *vaultv1.Mailing, dryRun bool) (*gatewayv1.MailingPlan, error) {
 	if m.GetAnnouncement() != "" {
-		return h.planAnnouncement(m, previous, dryRun)
+		return h.planAnnouncement(ctx, m, previous, dryRun)
 	}
 	if err := cmp.Or(h.CheckURL(), h.refuseIfClosed(ctx), h.checkList(m.GetOptions().GetSelection().GetList())); err != nil {
 		return nil, err
