@@ -121,6 +121,10 @@ func (e *Entry) adopt(i *gatewayv1.KnownInvitation) {
 	if e.stored, e.ID = storedOf(i), i.GetId(); e.stored.state == match.StateRemoved {
 		e.remove()
 	}
+	// Staff may correct the name after the guest has joined. The used link is then listed under that name, and not withheld.
+	if known := e.knownAs(); attendees.Fold(known.Email) == attendees.Fold(e.Email) {
+		e.Name = known.Name
+	}
 }
 
 // found is an invitation that the gateway has matched with some rows.

@@ -147,7 +147,8 @@ func (p *updatePlan) add(one InvitationUpdate, begun bool) (UpdateOutcome, error
 	case joined && !rewrite && !one.Cancel && (begun || next != ""): // the join came after the change
 		return UpdateApplied, p.recordIdentity(one, i.CodeKey)
 	case joined && rewrite && !replace && !one.Cancel && given == i.CodeKey && len(i.Details) == 0 && len(code.record.GetReplaces()) > 0:
-		return UpdateApplied, p.rewrite(i, one) // a restore has dropped the details; see applyListedReplacements
+		// A restore has dropped the details; see applyListedReplacements.
+		return UpdateApplied, cmp.Or(p.updateCode(code, p.traceHashes(one.Traces), code.Cancelled), p.rewrite(i, one))
 	case joined:
 		return UpdateJoined, p.recordIdentity(one, i.CodeKey)
 	case (given != "" || replace || one.Cancel) && i.CodeKey != given && i.CodeKey != next:

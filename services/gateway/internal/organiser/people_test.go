@@ -209,3 +209,16 @@ func TestCorrectName(t *testing.T) {
 	e.Must(err)
 	e.RedeemInApp(jan.GetLink()).AwaitBadge(id, "Ana's own name", func(r *gatewayv1.ResolveBadgeResponse) bool { return r.GetName() == "Annie" })
 }
+
+func TestCorrectedNameStaysErased(t *testing.T) {
+	t.Parallel()
+	e, options := start(t), eventtest.Into("Attendees", false)
+	e.ImportList("*", "Order,Name\nH1,Ana Sliva\nH2,Ben Okri\n", options)
+	ana := e.Guest("ana")
+	phone := e.RedeemOnNewPhone(ana.GetLink())
+	_, err := gatewayv1.NewGuestServiceClient(e.OperatorWith(t, "support")).CorrectName(t.Context(),
+		gatewayv1.CorrectNameRequest_builder{Id: ana.GetId(), Was: "Ana Sliva", Name: "Ana Silva"}.Build())
+	e.Must(err)
+	e.Must(phone.Session.EraseMe(t.Context()))
+	e.ImportList("removed", "Order,Name\nH1,Ana Silva\nH2,Ben Okri\n", options)
+}

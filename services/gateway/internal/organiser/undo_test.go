@@ -99,7 +99,7 @@ func TestUndoRestoresEverything(t *testing.T) {
 		{"a new list", header + xavierRow + eventtest.AnaRow, eventtest.Into("Sponsors", true), undoCounts{Deleted: 1, Restored: 1}},
 		{"an old export", threeGuests + daiRow + eveRow, eventtest.Into("Attendees", true), undoCounts{Restored: 2}},
 		{"a refund", header + eventtest.Refunded(eventtest.BenRow) + eventtest.AnaRow, eventtest.Into("Attendees", false), undoCounts{Restored: 1}},
-		{"another address", strings.Replace(right, "ben@", "okri@", 1), eventtest.Into("Attendees", false), undoCounts{Restored: 1}},
+		{"no address", strings.Replace(right, "ben@example.org", "", 1), eventtest.Into("Attendees", false), undoCounts{Restored: 1}},
 		{"another holder", strings.Replace(right, "Ben Okri,ben@", "Xavier Wrong,xavier@", 1), eventtest.Into("Attendees", true), undoCounts{Deleted: 1, Restored: 2}},
 		{"a column and an identity", "Name,Email,Note\nAna Díaz,ana@example.org,Owes money\n", withChoice.Build(), undoCounts{Restored: 1}},
 		{"anonymous", "", gatewayv1.ImportOptions_builder{List: "Door", Count: 3}.Build(), undoCounts{Deleted: 3}},
@@ -128,21 +128,86 @@ func TestUndoKeepsJoinsAndEdits(t *testing.T) {
 	e := start(t)
 	e.ImportList("*", threeGuests, eventtest.Into("Attendees", false))
 	wrong := strings.NewReplacer("Ana Díaz", "Ana Diaz", "Ben Okri", "Ben Okry", eventtest.CleoRow, "").Replace(threeGuests)
-	e.ImportList("*", wrong+xavierRow+yaraRow+zoltanRow, eventtest.Into("Attendees", true))
+	e.ImportList("*", wrong+xavierRow+yaraRow+zoltanRow+"903,93,Walter  Wrong,Walter <walter@example.org>,Attending\n", eventtest.Into("Attendees", true))
 	e.RedeemOnNewPhone(e.Guest("xavier").GetLink())
 	e.RedeemOnNewPhone(e.Guest("ben").GetLink())
 	e.editGuest("yara", func(a *gatewayv1.Attendee) { a.SetName("Yara Right") })
 	e.editGuest("ana", func(a *gatewayv1.Attendee) { a.SetEmail("edited@example.org") })
+	e.editGuest("walter", func(*gatewayv1.Attendee) {})
 	e.ChangeGuests("zoltan", eventtest.CancelGuest)
 	e.ChangeGuests("cleo", eventtest.ReinstateGuest)
 	e.ChangeGuests("cleo", eventtest.CancelGuest)
 
 	e.Restart()
-	e.another().undoLatest(undoCounts{Deleted: 1, Restored: 2, Joined: 2, Kept: 1})
+	e.another().undoLatest(undoCounts{Deleted: 2, Restored: 3, Joined: 1, Kept: 1})
 	e.ImportList("*", threeGuests, eventtest.Into("Attendees", false))
 	e.WantStates("Ana ready, Ben joined, Cleo cancelled, Xavier joined, Yara ready")
 	if ana := e.Guest("ana").GetAttendee(); ana.GetName() != "Ana Díaz" || ana.GetEmail() != "edited@example.org" {
 		t.Errorf("got %v, want the earlier name and the edited address", ana)
+	}
+}
+
+func TestUndoKeepsEarlierEdit(t *testing.T) {
+	t.Parallel()
+	const file = "Order,Ticket ID,Name,Email,Company\nH1,1,Ana Díaz,ana@example.org,Old\n"
+	e, options := start(t), eventtest.Into("Attendees", false)
+	e.ImportList("*", file, options)
+	e.editGuest("ana", func(a *gatewayv1.Attendee) { a.SetOrganisation("Edited") })
+	e.ImportList("changed Anna", strings.Replace(file, "Ana ", "Anna ", 1), options)
+	e.undoLatest(undoCounts{Restored: 1})
+	e.ImportList("", file, options)
+	if ana := e.Guest("ana").GetAttendee(); ana.GetName() != "Ana Díaz" || ana.GetOrganisation() != "Edited" {
+		t.Errorf("got %v, want the earlier name and the edited organisation", ana)
+	}
+}
+
+func TestUndoAfterJoining(t *testing.T) {
+	t.Parallel()
+	const file = "Order,Ticket ID,Name,Email,Company\nH1,1,Ana Díaz,ana@example.org,Right\n" +
+		"H2,2,Ben Okri,ben@example.org,Right\nH3,3,Cleo Park,cleo@example.org,Right\n"
+	wrong := strings.NewReplacer("ana@", "one@", "ben@", "two@", "Right", "Wrong").Replace(file)
+	for sync, want := range map[bool][]string{
+		false: {"ana@example.org Right", "two@example.org Wrong", "cleo@example.org Right"},
+		true:  {"one@example.org Wrong", "two@example.org Wrong", "cleo@example.org Right"},
+	} {
+		t.Run(fmt.Sprint("sync ", sync), func(t *testing.T) {
+			t.Parallel()
+			e := startMailing(t)
+			e.ImportList("*", file, eventtest.Into("Attendees", false))
+			e.WantMailed(e.SendMailing(gatewayv1.MailingOptions_builder{Selection: gatewayv1.GuestSelection_builder{Query: "ana"}.Build()}), "Ana")
+			e.ImportList("*", wrong, eventtest.Into("Attendees", sync))
+			e.RedeemOnNewPhone(e.Guest("ana").GetLink())
+			e.WantMailed(e.SendMailing(gatewayv1.MailingOptions_builder{}), "Ben Cleo")
+			e.RedeemOnNewPhone(e.Guest("ben").GetLink())
+			e.RedeemOnNewPhone(e.Guest("cleo").GetLink())
+
+			e.undoLatest(map[bool]undoCounts{false: {Restored: 2, Joined: 1}, true: {Restored: 1, Joined: 2}}[sync])
+			e.WantStates("Ana joined, Ben joined, Cleo joined")
+			for n, name := range []string{"ana", "ben", "cleo"} {
+				if a := e.Guest(name).GetAttendee(); a.GetEmail()+" "+a.GetOrganisation() != want[n] {
+					t.Errorf("got %v, want %s", a, want[n])
+				}
+			}
+		})
+	}
+}
+
+// TestUndoFlagsLinksOfWrongAddresses covers links that the organiser may have mailed with another program.
+func TestUndoFlagsLinksOfWrongAddresses(t *testing.T) {
+	t.Parallel()
+	e, right := start(t), strings.Replace(threeGuests, "cleo@example.org", "", 1)
+	e.ImportList("*", right, eventtest.Into("Attendees", false))
+	before := map[string]*gatewayv1.Guest{"ben": e.Guest("ben"), "cleo": e.Guest("cleo")}
+	e.ImportList("*", strings.Replace(threeGuests, "ben@", "stranger@", 1), eventtest.Into("Attendees", false))
+	e.undoLatest(undoCounts{Restored: 2})
+	for name, want := range before {
+		if want.SetNewAddress(true); !proto.Equal(e.Guest(name), want) {
+			t.Errorf("got %v, want %v", e.Guest(name), want)
+		}
+	}
+	e.ImportList("*", right, eventtest.Into("Attendees", true))
+	if e.Works(before["ben"].GetLink()) {
+		t.Error("a sync has kept the link")
 	}
 }
 

@@ -22,12 +22,13 @@ import (
 // change is what happens to one guest.
 type change struct {
 	invitationstore.InvitationUpdate
+	was []byte // the encoded details on which the change is based
 	// adjust, if not nil, changes the guest's record after the update. If a crash prevents that, a changed address stays unconfirmed.
 	adjust func(gueststore.Guest)
 }
 
 func changeOf(g gueststore.Guest) change {
-	return change{InvitationUpdate: invitationstore.InvitationUpdate{ID: g.ID, CodeKey: g.CodeKey}}
+	return change{InvitationUpdate: invitationstore.InvitationUpdate{ID: g.ID, CodeKey: g.CodeKey}, was: g.Details}
 }
 
 func (c *change) replaceLink() { c.NewCode, c.Movable = importer.NewCode(), true }

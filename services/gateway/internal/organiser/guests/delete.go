@@ -22,8 +22,13 @@ type deletion struct {
 	mailed []bool
 }
 
-func (d *deletion) add(g gueststore.Guest) {
-	d.ids, d.mailed = append(d.ids, g.ID), append(d.mailed, g.Link().GetMail().GetNextRound() > 0)
+func (d *deletion) add(g gueststore.Guest, epoch uint32) {
+	d.ids, d.mailed = append(d.ids, g.ID), append(d.mailed, g.Link().GetMail().GetNextRound() > 0 || mayLackMailRecord(g, epoch))
+}
+
+// mayLackMailRecord reports whether a restore may have lost the record of a message with the guest's link.
+func mayLackMailRecord(g gueststore.Guest, epoch uint32) bool {
+	return max(g.Link().GetEpoch(), 1) < epoch // a restore also loses a link that was replaced after the backup
 }
 
 // deleteAll deletes the guests, and counts them. It skips those who have just joined.
@@ -68,7 +73,7 @@ func (h *Handler) DeleteGuests(ctx context.Context, req *gatewayv1.DeleteGuestsR
 		if r.State == guestlist.Joined {
 			joined++
 		} else if g, err := gueststore.Get(h.Vault, r.ID); err == nil {
-			d.add(g)
+			d.add(g, h.Vault.Epoch)
 		} else if errors.Is(err, vault.ErrRetry) {
 			return nil, guestlist.Error(err)
 		}

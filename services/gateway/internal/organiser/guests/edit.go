@@ -111,6 +111,9 @@ func (h *Handler) beginEdit(ctx context.Context, id vault.InvitationID) (guestst
 // editOf decides what happens to the link. It stays if the edit only undoes an unconfirmed change of the address.
 func editOf(g gueststore.Guest, was, want attendees.Details, keepLink bool) change {
 	c := changeOf(g)
+	if want == was { // recording an edit would protect the guest from an undo
+		return c
+	}
 	otherMailbox := match.NewAddress(was, want) && (g.Link() == nil || !gueststore.IsReleased(g.Link(), want.Email))
 	if otherMailbox && !keepLink {
 		c.replaceLink()

@@ -48,7 +48,7 @@ func (h *Handler) CorrectName(ctx context.Context, req *gatewayv1.CorrectNameReq
 	case err != nil:
 		return nil, err
 	case outcomes[0] == invitationstore.UpdateJoined:
-		if err := h.correctJoined(ctx, c, g, encoded); err != nil {
+		if err := h.correctJoined(ctx, c); err != nil {
 			return nil, err
 		}
 	case outcomes[0] != invitationstore.UpdateApplied:
@@ -58,17 +58,19 @@ func (h *Handler) CorrectName(ctx context.Context, req *gatewayv1.CorrectNameReq
 	return &gatewayv1.CorrectNameResponse{}, nil
 }
 
-// correctJoined replaces the details of a guest who has joined, unless they have changed since g was read. It records the edit first,
+// correctJoined replaces the details of a guest who has joined, unless they have changed since they were read. It adjusts the record first,
 // because after the details are replaced, a retry could no longer tell what the attendee list has.
-func (h *Handler) correctJoined(ctx context.Context, c change, g gueststore.Guest, details []byte) error {
-	if err := gueststore.Update(ctx, h.Vault, []vault.InvitationID{g.ID}, func(_ int, now gueststore.Guest) { c.adjust(now) }); err != nil {
-		return guestlist.Error(err)
+func (h *Handler) correctJoined(ctx context.Context, c change) error {
+	if c.adjust != nil {
+		if err := gueststore.Update(ctx, h.Vault, []vault.InvitationID{c.ID}, func(_ int, g gueststore.Guest) { c.adjust(g) }); err != nil {
+			return guestlist.Error(err)
+		}
 	}
-	err := invitationstore.Correct(ctx, h.Vault, g.ID, func(stored []byte) ([]byte, error) {
-		if !bytes.Equal(stored, g.Details) && !bytes.Equal(stored, details) {
+	err := invitationstore.Correct(ctx, h.Vault, c.ID, c.Traces, func(stored []byte) ([]byte, error) {
+		if !bytes.Equal(stored, c.was) && !bytes.Equal(stored, c.Details) {
 			return nil, errStale
 		}
-		return details, nil
+		return c.Details, nil
 	})
 	if errors.Is(err, errStale) || errors.Is(err, vault.ErrEnded) {
 		return errStale

@@ -59,7 +59,7 @@ func (h *Handler) planUndo(latest *vaultv1.ImportUndo) (*undoPlan, error) {
 			p.records = append(p.records, id)
 		case err != nil:
 		case !u.GetCreated():
-			if err := p.restore(g, h.URL); err != nil {
+			if err := p.restore(g, h.URL, h.Vault.Epoch); err != nil {
 				return nil, err
 			}
 		case g.Joined:
@@ -67,7 +67,7 @@ func (h *Handler) planUndo(latest *vaultv1.ImportUndo) (*undoPlan, error) {
 		case isAdopted(g, latest.GetList()):
 			p.counts.Kept++
 		default:
-			p.add(g)
+			p.add(g, h.Vault.Epoch)
 		}
 	}
 	return p, nil
@@ -81,11 +81,11 @@ func isAdopted(g gueststore.Guest, list string) bool {
 }
 
 // restore plans the changes for a guest who existed before the import.
-func (p *undoPlan) restore(g gueststore.Guest, url string) (err error) {
+func (p *undoPlan) restore(g gueststore.Guest, url string, epoch uint32) (err error) {
 	u, c, has := g.Record.GetUndo(), changeOf(g), guestlist.DetailsOf(g)
 	imported := attendees.DetailsOf(u.GetImported())
 	want := has.Replace(imported, attendees.DetailsOf(u.GetDetails()))
-	if g.Joined {
+	if g.Joined && match.NewAddress(has, want) && mayHaveJoinedByImport(g, epoch) {
 		want = has
 	}
 	p.records = append(p.records, g.ID)
@@ -94,13 +94,25 @@ func (p *undoPlan) restore(g gueststore.Guest, url string) (err error) {
 	if len(traces)+len(u.GetAliases()) > 0 {
 		p.forget[g.ID] = invitationstore.Recognition{Identities: u.GetAliases(), Traces: traces}
 	}
-	if g.Joined {
-		p.counts.Joined++
-		return nil
-	}
 	if want != has {
 		c.SetDetails, c.Traces = true, match.Traces(want)
 		c.Details, err = invitation.EncodeDetails(want.Proto())
+	}
+	if match.NewAddress(has, want) {
+		c.adjust = func(now gueststore.Guest) { // the organiser may have mailed the link with another program
+			if link := now.Link(); link != nil && now.CodeKey == g.CodeKey {
+				link.SetNewAddress(true)
+			}
+		}
+	}
+	switch {
+	case g.Joined && want == has:
+		p.counts.Joined++
+		return nil
+	case g.Joined:
+		p.counts.Restored++
+		p.changes = append(p.changes, c)
+		return err
 	}
 	if u.HasCancelled() && u.GetCancelled() != g.Cancelled {
 		c.Cancel, c.Reinstate = u.GetCancelled(), g.Cancelled && !g.Record.GetCancelledByHand()
@@ -108,7 +120,7 @@ func (p *undoPlan) restore(g gueststore.Guest, url string) (err error) {
 	// A replaced link cannot come back, because the withdrawals list has it. The current one must go too if the imported address may have it.
 	link := g.Link()
 	replaced := len(u.GetReplaced()) > 0 && !bytes.Equal(u.GetReplaced(), codestore.Hash(g.CodeKey))
-	mailed := link.GetMail().GetKey() == mailing.Key(mailing.Link(url, link.GetCode()), has.Email)
+	mailed := link.GetMail().GetKey() == mailing.Key(mailing.Link(url, link.GetCode()), has.Email) || mayLackMailRecord(g, epoch)
 	if link != nil && match.NewAddress(has, want) && (replaced || mailed) {
 		c.replaceLink()
 	}
@@ -121,10 +133,26 @@ func (p *undoPlan) restore(g gueststore.Guest, url string) (err error) {
 	return err
 }
 
+// mayHaveJoinedByImport reports whether a guest's used link was replaced or mailed since the import, and so may have come from the imported
+// address. It compares times, because a mail record cannot be matched with an address once the code is deleted.
+func mayHaveJoinedByImport(g gueststore.Guest, epoch uint32) bool {
+	link := g.Link()
+	return link == nil || max(link.GetStored(), link.GetMailed()) >= g.Record.GetUndo().GetStarted() || mayLackMailRecord(g, epoch)
+}
+
 func (h *Handler) restoreGuests(ctx context.Context, p *undoPlan, latest *vaultv1.ImportUndo) error {
 	for batch := range slices.Chunk(p.changes, invitationstore.MaxInvitations) {
-		if _, err := h.applyChanges(ctx, batch); err != nil {
+		outcomes, err := h.applyChanges(ctx, batch)
+		if err != nil {
 			return err
+		}
+		for n, c := range batch {
+			if outcomes[n] != invitationstore.UpdateJoined || !c.SetDetails || c.NewCode != "" {
+				continue
+			}
+			if err := h.correctJoined(ctx, c); err != nil && !errors.Is(err, errStale) {
+				return err
+			}
 		}
 	}
 	if err := invitationstore.Forget(ctx, h.Vault, p.forget); err != nil {
@@ -151,16 +179,20 @@ func restoreRecord(g gueststore.Guest, u *vaultv1.GuestUndo, list string) {
 	if u.HasDoubtful() && link != nil {
 		link.SetDoubtful(u.GetDoubtful())
 	}
-	if address := guestlist.DetailsOf(g).Email; !mailer.SameAddress(before.Email, imported.Email) && address == before.Email && !g.Joined {
+	if address := guestlist.DetailsOf(g).Email; !mailer.SameAddress(before.Email, imported.Email) && address == before.Email {
 		if u.GetConfirmed() {
 			g.Confirm(link, address)
+		} else if g.Joined {
+			g.Record.SetUnconfirmed(true)
 		}
-		if u.HasNewAddress() && link != nil {
+		if u.HasNewAddress() && link != nil && !match.NewAddress(imported, before) {
 			link.SetNewAddress(u.GetNewAddress())
 		}
 	}
 	if g.Record.HasEdited() { // the next import must still recognise the edit
-		g.Record.SetListed(attendees.DetailsOf(g.Record.GetListed()).Replace(imported, before).Proto())
+		listed, edited := attendees.DetailsOf(g.Record.GetListed()), attendees.DetailsOf(g.Record.GetEdited())
+		// An earlier value that an edit has stored did not come from a file, so that field of listed stays.
+		g.Record.SetListed(listed.Replace(imported, before).Replace(edited, listed).Proto())
 	}
 	if all := g.Record.GetIdentities(); u.HasIdentities() {
 		g.Record.SetIdentities(all[:min(len(all), int(u.GetIdentities()))])
