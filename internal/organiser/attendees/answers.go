@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,9 +23,17 @@ const maxAnswers = 200
 
 // answers has the organiser's answer to each question, by the question's key.
 type answers struct {
-	given  map[string]string
+	given  map[string]string // what follows the key in a choice
 	labels []string
+	// skipping has the codes of the questions that were answered with "skip" for the rows that this file has.
+	skipping map[string]bool
 }
+
+// rowsValue names the digest of a notice's rows among its values, until settle removes it.
+const rowsValue = "rows"
+
+// answerEnd matches what follows a question's key: the digest of its rows, if the answer holds only for those, and the answer.
+var answerEnd = regexp.MustCompile(`(@[0-9a-f]{8})?=\w+$`)
 
 // checkAnswers checks the syntax of values of the form QUESTION=keep and QUESTION=skip.
 func checkAnswers(values []string) error {
@@ -40,10 +49,10 @@ func checkAnswers(values []string) error {
 }
 
 func newAnswers(opts Options, labels []string) answers {
-	a := answers{map[string]string{}, labels}
+	a := answers{map[string]string{}, labels, map[string]bool{}}
 	for _, value := range slices.Concat(opts.Remembered.Answer, opts.Answers) {
-		if i := strings.LastIndex(value, "="); i > 0 {
-			a.given[value[:i]] = value[i+1:]
+		if end := answerEnd.FindString(value); end != "" {
+			a.given[strings.TrimSuffix(value, end)] = end
 		}
 	}
 	return a
@@ -51,7 +60,7 @@ func newAnswers(opts Options, labels []string) answers {
 
 func (a answers) choices() (all []string) {
 	for _, key := range slices.Sorted(maps.Keys(a.given)) {
-		all = append(all, key+"="+a.given[key])
+		all = append(all, key+a.given[key])
 	}
 	return all
 }
@@ -76,23 +85,38 @@ func (a answers) key(code string, column int, value string) string {
 }
 
 func (a answers) keeps(code string, column int, value string) bool {
-	return a.given[a.key(code, column, value)] == keepAnswer
+	return a.given[a.key(code, column, value)] == "="+keepAnswer
 }
 
-func (a answers) skips(code string) bool { return a.given[code] == skipAnswer }
+func (a answers) skips(code string) bool { return a.skipping[code] }
 
-// settle drops the notices that were answered with "keep". It completes the values of the others, and the answers of the questions.
+// startSkipping applies the "skip" answers that were given for exactly the rows of these notices. It reports whether any was not applied yet.
+func (a answers) startSkipping(notices []notice.Notice) (started bool) {
+	for _, n := range notices {
+		if !a.skipping[n.Code] && a.given[n.Code] == n.Values[rowsValue]+"="+skipAnswer {
+			a.skipping[n.Code], started = true, true
+		}
+	}
+	return started
+}
+
+// settle drops the notices that were answered with "keep", and forgets the answers that were about other rows. It completes the values of
+// the open notices, and the answers of the questions.
 func (a answers) settle(notices []notice.Notice) (open []notice.Notice) {
 	for _, n := range notices {
 		value := ""
 		if n.Code == "unclear_status" || n.Code == "other_sheet" { // each value is another question
 			value = n.Values["value"]
 		}
-		if a.keeps(n.Code, n.Column, value) {
+		key, rows := a.key(n.Code, n.Column, value), n.Values[rowsValue]
+		if a.given[key] == rows+"="+keepAnswer {
 			continue
 		}
+		if delete(n.Values, rowsValue); !a.skipping[n.Code] {
+			delete(a.given, key)
+		}
 		if len(n.Answers) > 0 {
-			n.Answers = slices.Insert(n.Answers, 0, answerFix("To keep it", a.key(n.Code, n.Column, value)+"="+keepAnswer))
+			n.Answers = slices.Insert(n.Answers, 0, answerFix("To keep it", key+rows+"="+keepAnswer))
 		}
 		if label := a.label(n.Column); label != "" {
 			n = naming(n, "column", label)
@@ -102,8 +126,13 @@ func (a answers) settle(notices []notice.Notice) (open []notice.Notice) {
 	return open
 }
 
-// skipAll is the answer that skips all rows that a notice is about.
-func skipAll(code string) notice.Fix { return answerFix("To skip these rows", code+"="+skipAnswer) }
+// askingToSkip makes the result of tally.notices a question, with the answer that skips all of its rows.
+func askingToSkip(notices []notice.Notice) []notice.Notice {
+	for i, n := range notices {
+		notices[i] = asking(n, answerFix("To skip these rows", n.Code+n.Values[rowsValue]+"="+skipAnswer))
+	}
+	return notices
+}
 
 // naming adds one of the values that a notice's text names.
 func naming(n notice.Notice, name, value string) notice.Notice {

@@ -4,7 +4,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"testing"
+
+	"github.com/xuri/excelize/v2"
 
 	"pinfold/internal/organiser/attendees"
 	"pinfold/internal/organiser/notice"
@@ -69,5 +72,88 @@ func TestEachUnclearStatusIsAnotherQuestion(t *testing.T) {
 	}
 	if _, err := (choices{Answer: []string{"repeated_person=maybe"}}).Options(); err == nil {
 		t.Error("a malformed answer is accepted")
+	}
+}
+
+// hiding returns a workbook in which the rows that end in ",hide" are hidden.
+func hiding(t *testing.T, text string) string {
+	t.Helper()
+	book, err := excelize.OpenReader(strings.NewReader(workbook(t, strings.ReplaceAll(text, ",hide", ""))))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, line := range strings.Split(text, "\n") {
+		if err := book.SetRowVisible("Sheet1", i+1, !strings.HasSuffix(line, ",hide")); err != nil {
+			t.Fatal(err)
+		}
+	}
+	saved, err := book.WriteToBuffer()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return saved.String()
+}
+
+func TestAnswersApplyOnlyToTheSameRows(t *testing.T) {
+	for code, tt := range map[string]struct{ header, plain, doubtful string }{
+		"cancellation_word": {"Name,Notes", "WHO,", "WHO,cancelled hotel"},
+		"buyers_address":    {"Attendee name,Attendee email,Buyer name,Buyer email", "WHO,WHO@example.org,,", "WHO,,Olga Host,host.WHO.olga@example.org"},
+		"also_cancelled":    {"Name,Status", "WHO,paid", "WHO,paid\nWHO,cancelled"},
+		"repeated_person":   {"Name,Email", "WHO,WHO@example.org", "WHO,WHO@example.org\nWHO,WHO@example.org"},
+		"hidden_rows":       {"Name,Email", "WHO,WHO@example.org", "WHO,WHO@example.org,hide"},
+	} {
+		// A name that ends in "?" gets a doubtful row.
+		file := func(names ...string) string {
+			text := tt.header + "\n"
+			for _, name := range names {
+				row := tt.plain
+				if strings.HasSuffix(name, "?") {
+					row = tt.doubtful
+				}
+				text += strings.ReplaceAll(row, "WHO", strings.TrimSuffix(name, "?")) + "\n"
+			}
+			if code == "hidden_rows" {
+				return hiding(t, text)
+			}
+			return text
+		}
+		first := file("Ana?", "Ben?", "Cy")
+		for _, answer := range questions(parse(t, first))[0].Answers {
+			if answer.Setting != "answer" {
+				continue
+			}
+			answered := choose(t, first, choicesOf(answer), choices{})
+			same := choose(t, file("Di", "Ben?", "Cy", "Ana?"), choices{}, answered.Choices)
+			if codes(same) != "" || len(same.Attendees) != len(answered.Attendees)+1 {
+				t.Errorf("%v, the same rows: got %q with %q", answer.Values, describe(same), codes(same))
+			}
+			for _, text := range []string{file("Ana?", "Ben?", "Cy?"), file("Ana?", "Ben", "Cy?")} {
+				got := choose(t, text, choices{}, answered.Choices)
+				if codes(got) != code || !slices.Equal(got.Attendees, parse(t, text).Attendees) || len(got.Choices.Answer) > 0 {
+					t.Errorf("%v, other rows: got %q with %q and %q", answer.Values, describe(got), codes(got), got.Choices.Answer)
+				}
+			}
+		}
+	}
+}
+
+func TestSeveralAnswersSkipRowsInAnyOrder(t *testing.T) {
+	text := hiding(t, "Name,Email,Status\nAna,a@example.org,paid\nAna,a@example.org,paid\nBen,b@example.org,paid\nBen,b@example.org,paid,hide\n"+
+		"Cy,c@example.org,paid\nCy,c@example.org,paid\nCy,c@example.org,cancelled\nDi,d@example.org,cancelled,hide\n")
+	for _, order := range [][]int{{0, 0, 0}, {2, 1, 0}, {1, 1, 0}} {
+		list := parse(t, text)
+		for _, i := range order {
+			list = choose(t, text, choicesOf(questions(list)[i].Answers[1]), list.Choices)
+		}
+		if codes(list) != "" || len(list.Attendees) != 2 || len(list.Cancelled) != 2 {
+			t.Errorf("%v: got %q with %q", order, describe(list), codes(list))
+		}
+	}
+}
+
+func TestQuestionAboutEmptyCellsCountsThem(t *testing.T) {
+	open := questions(parse(t, "Name,Вы придёте?\nAna,Да\nBen,\nCy,Да\nDi,Да\n"))
+	if len(open) != 1 || open[0].Values["empty"] != "1" || open[0].Answers[1].Values[0] != "Вы придёте?=" {
+		t.Errorf("got %+v", open)
 	}
 }

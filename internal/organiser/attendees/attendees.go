@@ -91,8 +91,10 @@ type List struct {
 	Unused []UnusedColumn
 	// Choices are the choices that were applied, in the form to remember for the list's next import.
 	Choices Choices
-	// Exported is set for guests.csv. Its rows lack the identities that their guests were invited with.
+	// Exported is set for guests.csv. Its rows lack the identities that their guests were invited with, and its Choices are not remembered.
 	Exported bool
+	// Nameless has the tickets of the rows in guests.csv that are skipped only for lack of a name and an address. Their guests are still listed.
+	Nameless []string
 	// Sample has the file's first rows.
 	Sample Sample
 }

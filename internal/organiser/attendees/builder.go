@@ -22,6 +22,7 @@ type builder struct {
 	// Until finish, a ticket's Alias is the same for all rows with one order, name and email, and its Identity is empty unless it has an id.
 	coming, cancelled []Attendee
 	skipped           []Skipped
+	nameless          []string
 
 	statuses statusReader
 	skips    skipRules
@@ -30,6 +31,7 @@ type builder struct {
 	// product is the column that says what was bought, if there is one. extras has the lines on which that is no admission.
 	product *Column
 	extras  map[int]bool
+	holders map[int]string // by line, in a shop's export: what stands for the order and the person in place of the Alias
 	// bought has the product of each row in coming. givenUp has the tickets in cancelled.
 	bought  []string
 	givenUp map[purchase]bool
@@ -71,14 +73,14 @@ func (b *builder) add(source table.Row) error {
 	case b.joinedUnlisted(r):
 		b.skip(line, "joined", "has joined, and is on no list")
 		return nil
-	case source.Hidden && b.answers.skips("hidden_rows"):
-		b.skip(line, "hidden", "hidden in the sheet")
-		return nil
 	case email == "" && slices.ContainsFunc([]string{name, order, id, clean(r.cells[0])}, totalRow.MatchString):
 		b.skip(line, "totals", "a row of totals")
 		return nil
 	case !strings.ContainsFunc(name, isWritten) && email == "" && (order == "" || id == ""): // a ticket sold at a box office has only its numbers
 		b.skip(line, "nobody", "no name or email address")
+		if b.lists != nil && exportedStates[statusKey(r.value(Status))] != notComing {
+			b.nameless = append(b.nameless, order)
+		}
 		return nil
 	case r.value(addOn) != "":
 		b.skip(line, "add_on", "an add-on to another ticket")
@@ -108,13 +110,20 @@ func (b *builder) add(source table.Row) error {
 	if why.Code == "" {
 		why = b.statuses.cancellation(line, r)
 	}
+	if why.Code == "" && source.Hidden && b.answers.skips("hidden_rows") {
+		b.skip(line, "hidden", "hidden in the sheet")
+		return nil
+	}
 	if b.census.add(line, r.cells, why.Code == ""); why.Code != "" {
 		why.Line = line
 		b.skipped, b.cancelled = append(b.skipped, why), append(b.cancelled, a)
 		b.givenUp[purchaseOf(a, bought)] = true
 		return nil
 	}
-	b.doubts.check(line, r, who)
+	if b.order != nil { // the order's later rows may lack the ids that its first has
+		b.holders[line] = identity("person", r.cell(*b.order), Fold(name), Fold(email))
+	}
+	b.doubts.check(a, r, who)
 	if b.product != nil && (name != "" || email != "") && isExtra(bought) {
 		b.extras[line] = true
 	}
@@ -137,16 +146,16 @@ func (b *builder) dropExtras() {
 	if len(b.extras) == 0 {
 		return
 	}
-	tickets := map[string]int{}
+	tickets, holder := map[string]int{}, func(a Attendee) string { return cmp.Or(b.holders[a.Line], a.Alias) }
 	for _, a := range b.coming {
 		if !b.extras[a.Line] {
-			tickets[a.Alias] = cmp.Or(tickets[a.Alias], a.Line)
+			tickets[holder(a)] = cmp.Or(tickets[holder(a)], a.Line)
 		}
 	}
 	b.coming = slices.DeleteFunc(b.coming, func(a Attendee) bool {
-		drop := b.extras[a.Line] && tickets[a.Alias] != 0
+		drop := b.extras[a.Line] && tickets[holder(a)] != 0
 		if drop {
-			b.skipAfter(a.Line, tickets[a.Alias], "add_on", "an add-on to the ticket on")
+			b.skipAfter(a.Line, tickets[holder(a)], "add_on", "an add-on to the ticket on")
 		}
 		return drop
 	})
@@ -161,7 +170,7 @@ func (b *builder) settleContradictions() {
 				b.skip(a.Line, "also_cancelled", "not coming according to another row")
 				continue
 			}
-			b.doubts.alsoCancelled.add(a.Line)
+			b.doubts.alsoCancelled.addPerson(a, "")
 		}
 		coming = append(coming, a)
 	}
@@ -170,9 +179,12 @@ func (b *builder) settleContradictions() {
 
 // dropRepeats keeps the first row of each person.
 func (b *builder) dropRepeats(list []Attendee) []Attendee {
-	lines := map[[2]string]int{}
+	lines := map[[3]string]int{}
 	return slices.DeleteFunc(list, func(a Attendee) bool {
-		key := [2]string{Fold(a.Name), cmp.Or(Fold(a.Email), a.Ticket)}
+		key := [3]string{Fold(a.Name), cmp.Or(Fold(a.Email), a.Ticket)}
+		if b.lists != nil { // see sharedAddresses
+			key[2] = a.Ticket
+		}
 		first, seen := lines[key]
 		if seen {
 			b.skipAfter(a.Line, first, "repeat", "the same person as")
@@ -191,7 +203,7 @@ const sharedTicket = "shared_ticket"
 func (b *builder) finish() (*List, error) {
 	b.settleContradictions()
 	b.dropExtras()
-	list := &List{Columns: b.layout.columns(), Attendees: b.coming[:0]}
+	list := &List{Columns: b.layout.columns(), Attendees: b.coming[:0], Nameless: b.nameless}
 	type ticket struct {
 		line   int
 		person string

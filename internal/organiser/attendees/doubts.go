@@ -54,9 +54,10 @@ func newDoubts(s survey, l layout, overrides Overrides) *doubts {
 }
 
 // check looks at one row.
-func (d *doubts) check(line int, r row, who person) {
+func (d *doubts) check(a Attendee, r row, who person) {
+	line := a.Line
 	if r.hasBuyersAddress(who) {
-		d.buyersAddress.add(line)
+		d.buyersAddress.addPerson(a, "")
 	}
 	if who.email != "" && !mailer.IsDeliverable(who.email) {
 		d.undeliverable.add(line)
@@ -80,7 +81,7 @@ func (d *doubts) check(line int, r row, who person) {
 		if s.number == who.emailColumn.Number {
 			// A row that has only "Guest email", in a list that also has "Email", may have a companion's address.
 			if who.emailColumn.owner == doubtful && r.layout[Email][0].owner < doubtful {
-				d.buyersAddress.add(line)
+				d.buyersAddress.addPerson(a, "")
 			}
 		} else if other := emailIn(r.cell(Column{Number: s.number})); other != "" && Fold(other) != Fold(who.email) {
 			s.add(line)
@@ -95,7 +96,7 @@ func (d *doubts) check(line int, r row, who person) {
 				word = clean(cell)
 			}
 			if word != "" {
-				s.add(line)
+				s.addPerson(a, clean(cell))
 				s.word, s.cell = cmp.Or(s.word, word), cmp.Or(s.cell, clean(cell))
 			}
 		}
@@ -103,13 +104,13 @@ func (d *doubts) check(line int, r row, who person) {
 }
 
 // addressNotices returns the reasons why a link may reach the wrong person.
-func (d *doubts) addressNotices(l layout, list []Attendee) []notice.Notice {
+func (d *doubts) addressNotices(l layout, list []Attendee, exported bool) []notice.Notice {
 	confirm := d.survey.confirm(l, Email)
 	leaveOut := columnFix("To invite everyone without an address", "email=")
 	if len(l[Email]) > 1 && l[Email][0].owner < buyer {
 		leaveOut = columnFix("To invite these rows without an address", confirm...)
 	}
-	shared, repeated := sharedAddresses(list)
+	shared, repeated := sharedAddresses(list, exported)
 	notices := slices.Concat(
 		askingEach(d.buyersAddress.notices("buyers_address", 0, "Rows whose address may be the buyer's or another person's",
 			"Whoever gets the mail can join as the attendee. Add the attendees' own addresses to the list.", leaveOut), leaveOut),
@@ -131,9 +132,8 @@ func (d *doubts) addressNotices(l layout, list []Attendee) []notice.Notice {
 	return slices.Concat(notices,
 		d.severalAddresses.notices("several_addresses", 0, "Rows with several addresses in one cell",
 			"Each gets one invitation, to the first address. Give every attendee a row with their own address."),
-		askingEach(repeated.notices("repeated_person", 0, "Rows that repeat an earlier row's person",
-			"Each gets another invitation. If they are add-ons or duplicates, and not tickets for other people, remove them from the list."),
-			skipAll("repeated_person")))
+		askingToSkip(repeated.notices("repeated_person", 0, "Rows that repeat an earlier row's person",
+			"Each gets another invitation. If they are add-ons or duplicates, and not tickets for other people, remove them from the list.")))
 }
 
 // otherAddress warns of a column of addresses, and names the column that supplied the addresses in its place.
@@ -148,18 +148,19 @@ func (d *doubts) otherAddress(l layout, s *suspect) []notice.Notice {
 	return []notice.Notice{asking(naming(n, "used", cmp.Or(used.header, strconv.Itoa(used.number))), n.Fixes[1])}
 }
 
-// sharedAddresses counts the rows that have the address of an earlier row: with another name, and with the same name.
-func sharedAddresses(list []Attendee) (shared, repeated tally) {
+// sharedAddresses counts the rows that have the address of an earlier row: with another name, and with the same name. In guests.csv,
+// a row with another ticket is another guest.
+func sharedAddresses(list []Attendee, exported bool) (shared, repeated tally) {
 	names := map[string]string{}
 	for _, a := range list {
 		key, name := Fold(a.Email), Fold(a.Name)
-		if key == "" && a.Ticket != "" {
-			key = name + "\x00" + a.Ticket
+		if (key == "" || exported) && a.Ticket != "" {
+			key += "\x00" + name + "\x00" + a.Ticket
 		}
 		if earlier, seen := names[key]; key == "" || !seen {
 			names[key] = name
 		} else if earlier == name {
-			repeated.add(a.Line)
+			repeated.addPerson(a, "")
 		} else {
 			shared.add(a.Line)
 		}
@@ -190,10 +191,10 @@ func (d *doubts) statusNotices(l layout, c *census, skips skipRules) []notice.No
 
 func (d *doubts) otherNotices() []notice.Notice {
 	return slices.Concat(
-		askingEach(d.alsoCancelled.notices("also_cancelled", 0, "Rows whose person is not coming according to another row",
-			"They are invited. Remove the row that is out of date."), skipAll("also_cancelled")),
-		askingEach(d.hidden.notices("hidden_rows", 0, "Rows that are hidden in the sheet, for example by a filter",
-			"They are invited. Delete them to leave them out, or show them to confirm."), skipAll("hidden_rows")),
+		askingToSkip(d.alsoCancelled.notices("also_cancelled", 0, "Rows whose person is not coming according to another row",
+			"They are invited. Remove the row that is out of date.")),
+		askingToSkip(d.hidden.notices("hidden_rows", 0, "Rows that are hidden in the sheet, for example by a filter",
+			"They are invited. Delete them to leave them out, or show them to confirm.")),
 		d.severalTickets.notices("several_tickets", 0, "Rows for more than one ticket",
 			"Each row gets one invitation. To invite every ticket holder, export one row per attendee."),
 		d.undeliverable.notices("undeliverable_address", 0, "Rows with an address that cannot receive mail, such as ana@gmail without .com",

@@ -42,6 +42,9 @@ func (p *plan) joinedUnlisted(r row) bool {
 // editingNotices returns the notices that editing guests.csv can cause. The others are about guests who are already invited as they are.
 func editingNotices(notices []notice.Notice) []notice.Notice {
 	return slices.DeleteFunc(notices, func(n notice.Notice) bool {
-		return !slices.Contains([]string{"nobody_invited", "question_marks", "unclear_status", "invalid_address", "hidden_rows", "other_sheet", "other_table"}, n.Code)
+		return !slices.Contains([]string{
+			"nobody_invited", "question_marks", "unclear_status", "invalid_address", "undeliverable_address", "several_addresses", "repeated_person",
+			"hidden_rows", "other_sheet", "other_table",
+		}, n.Code)
 	})
 }

@@ -78,8 +78,47 @@ func TestServiceExports(t *testing.T) {
 func TestGuestExportIgnoresRememberedChoices(t *testing.T) {
 	remembered := choices{Column: []string{"name=Wer", "email=3", "status="}, Status: []string{"cancelled=invite"}}
 	list := choose(t, guestExport, choices{}, remembered)
-	if !slices.Equal(list.Attendees, parse(t, guestExport).Attendees) || codes(list) != "" || !slices.Equal(list.Choices.Column, remembered.Column) {
+	if !slices.Equal(list.Attendees, parse(t, guestExport).Attendees) || codes(list) != "" || len(list.Choices.Column) > 0 {
 		t.Errorf("got %+v", list)
+	}
+}
+
+func TestEditedGuestExportHasWarnings(t *testing.T) {
+	for row, want := range map[string]string{
+		"Fay,fay@gmail,,":                       "undeliverable_address",
+		"Fay,fay@example.org gus@example.org,,": "several_addresses",
+		"Ana Silva,office@example.org,Acme,A-1": "repeated_person",
+		"Ana Silva,office@example.org,Acme,A-2": "",
+	} {
+		if got := codes(parse(t, guestExport+row+",,Waitlist,ready,not sent,no\n")); got != want {
+			t.Errorf("%s: got %q, want %q", row, got, want)
+		}
+	}
+	text := guestExport + strings.Repeat("Ana Silva,office@example.org,Acme,A-2,,Waitlist,ready,sent,no\n", 2)
+	if list := choose(t, text, choicesOf(parse(t, text).Notices[0].Answers[1]), choices{}); len(list.Attendees) != 4 {
+		t.Errorf("without the repeated row: got %q", describe(list))
+	}
+}
+
+func TestOrderRowsKeepTheirOwnDetails(t *testing.T) {
+	const attendee, ids = "Name,Email,Attendee name,Attendee email,Company,Financial Status\n", "Name,Email,Billing Name,Order ID,Ticket ID,Lineitem name\n"
+	const ana, bought = "#1001,buyer@x.org,Ana,ana@x.org,Acme,paid\n", "#1001,ana@x.org,Ana,77,T1,Ticket\n"
+	for _, tt := range []struct{ header, first, later, want string }{
+		{attendee, ana, "#1001,buyer@x.org,Ben,,,\n", "Ben|buyer@x.org||#1001"},
+		{attendee, ana, "#1001,buyer@x.org,,,,\n", "|buyer@x.org||#1001"},
+		{attendee, strings.Replace(ana, "paid", "refunded", 1), "#1001,buyer@x.org,Ben,,,\n", `3: Financial Status is "refunded"`},
+		{ids, bought, "#1001,ana@x.org,,,,Ticket\n", "Ana|ana@x.org||"},
+		{ids, bought, "#1001,ana@x.org,,,,T-shirt\n", "3: an add-on to the ticket on line 2"},
+	} {
+		list := parse(t, tt.header+tt.first+tt.later)
+		if got := describe(list); got[1] != tt.want {
+			t.Errorf("%q: got %q, want %q", tt.later, got, tt.want)
+		}
+		// Release 571d9c17 reads each row by itself.
+		alone := parse(t, tt.header+strings.Replace(tt.first, "#1001", "#1000", 1)+tt.later)
+		if len(list.Attendees) == 2 && list.Attendees[1].Identity != alone.Attendees[1].Identity {
+			t.Errorf("%q: the identity depends on the order's first row", tt.later)
+		}
 	}
 }
 

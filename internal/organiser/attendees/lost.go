@@ -100,7 +100,7 @@ func checkHeaderCharacters(t *table.Table) error {
 			return err
 		}
 		if lost := slices.DeleteFunc(slices.Clone(first.Cells), func(cell string) bool { return !onlyMarks.MatchString(cell) }); 2*len(lost) > len(first.Cells) {
-			return lostError(tally{1, first.Line}, "first row")
+			return lostError(tally{rows: 1, firstLine: first.Line}, "first row")
 		}
 		break
 	}

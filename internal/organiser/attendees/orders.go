@@ -46,10 +46,29 @@ func (o *orderRows) complete(r row) row {
 		o.first = r
 		return r
 	}
-	cells := make([]string, max(len(r.cells), len(o.first.cells)))
+	// Ids are part of a ticket's identity, and an attendee's columns are about that person.
+	whole := o.fill(r, func(c Column) bool {
+		return c.owner != attendee && !slices.Contains([]Field{Ticket, ID, position}, c.Field)
+	})
+	if who, first := whole.person(), o.first.person(); who.name == first.name && Fold(who.email) == Fold(first.email) {
+		return whole
+	}
+	// Another person shares only the order's buyer and state.
+	return o.fill(r, func(c Column) bool {
+		return c.owner == buyer && (c.Field == Email || slices.Contains(nameFields, c.Field)) || c.owner != attendee && slices.Contains(statusFields, c.Field)
+	})
+}
+
+// fill copies the first row's cells into the empty cells of the shared columns. A column that is not read has no field and no owner.
+func (o *orderRows) fill(r row, shared func(Column) bool) row {
+	cells, columns := make([]string, max(len(r.cells), len(o.first.cells))), r.layout.columns()
 	copy(cells, r.cells)
 	for i, cell := range o.first.cells {
-		if cells[i] == "" {
+		column := Column{owner: unspecified}
+		if j := slices.IndexFunc(columns, func(c Column) bool { return c.Number == i+1 }); j >= 0 {
+			column = columns[j]
+		}
+		if cells[i] == "" && shared(column) {
 			cells[i] = cell
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"pinfold/internal/organiser/notice"
@@ -96,12 +97,12 @@ func (c *census) question(p *profile, l layout, confirm notice.Fix) []notice.Not
 	if len(values) == 1 {
 		fixes = append(fixes, skipFix("To skip the other rows", skipChoice(c.labels, p.number, "")))
 	}
-	changes := slices.Clone(fixes)
+	changes, named := slices.Clone(fixes), map[string]string{"value": first.text}
 	if len(changes) > 1 && answer(first.text) == coming {
-		changes = changes[1:]
+		changes, named["empty"] = changes[1:], strconv.Itoa(empty) // the board asks about the empty rows
 	}
 	return []notice.Notice{{
-		Values: map[string]string{"value": first.text}, Answers: changes,
+		Values: named, Answers: changes,
 		Code: "possible_status", Count: first.invited.rows, Line: first.invited.firstLine, Column: p.number, Fixes: append(fixes, confirm),
 		Text: fmt.Sprintf("Does %s say who is coming? It is not used, so rows with all of its values are invited: %s.",
 			Column{Header: label, Number: p.number}.label(), strings.Join(counts, ", ")),

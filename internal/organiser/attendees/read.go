@@ -122,7 +122,7 @@ func read(t *table.Table, opts Options) (*List, error) {
 	if err := checkHeaderCharacters(t); err != nil {
 		return nil, err
 	}
-	rows, remembered, exported := firstRows(t), opts.Remembered, isGuestExport(t.Header.Cells)
+	rows, exported := firstRows(t), isGuestExport(t.Header.Cells)
 	if exported { // the list's choices are about another kind of file
 		opts.Remembered = Choices{}
 	}
@@ -140,15 +140,20 @@ func read(t *table.Table, opts Options) (*List, error) {
 	for n := 0; n < mostDropped && err != nil && notice.Of(err, "").Code == sharedTicket && !d.columns.choose(ID) && p.dropTypeIDs(); n++ {
 		list, err = readRows(t, p, d)
 	}
+	for err == nil && d.answers.startSkipping(list.Notices) { // only a reading without an answer shows which rows it is about
+		list, err = readRows(t, p, d)
+	}
 	if err != nil {
 		return nil, d.explain(err)
 	}
 	list.Sheet, list.Exported = t.Sheet, exported
 	list.Ignored = slices.DeleteFunc(Fields(), func(f Field) bool { return !d.columns.choose(f) || d.columns[f] != "" })
-	if list.Choices = d.remember(t, p); exported {
-		list.Choices, list.Notices = remembered, editingNotices(list.Notices)
+	if exported {
+		list.Notices = editingNotices(list.Notices)
 	}
-	list.Notices = d.answers.settle(slices.Concat(d.notices, d.skips.notices(), list.Notices))
+	open := d.answers.settle(list.Notices)
+	list.Choices = d.remember(t, p) // after settle, which forgets answers; it may add to d.notices
+	list.Notices = append(d.answers.settle(slices.Concat(d.notices, d.skips.notices())), open...)
 	list.Sample.fill(t, rows, p.layout, list)
 	if err := opts.stopped(); err != nil { // the notices and the choices may be incomplete
 		return nil, err
@@ -159,7 +164,7 @@ func read(t *table.Table, opts Options) (*List, error) {
 // readRows reads all rows by a plan.
 func readRows(t *table.Table, p *plan, d *decisions) (*List, error) {
 	b := &builder{
-		plan: p, answers: d.answers, items: orderRows{column: p.order},
+		plan: p, answers: d.answers, items: orderRows{column: p.order}, holders: map[int]string{},
 		statuses: statusReader{d.statuses, d.answers, map[int]*unknownStatuses{}}, skips: d.skips, census: newCensus(p),
 		doubts: newDoubts(p.survey, p.layout, d.columns), product: p.product(), extras: map[int]bool{}, givenUp: map[purchase]bool{},
 	}
@@ -200,7 +205,7 @@ func readRows(t *table.Table, p *plan, d *decisions) (*List, error) {
 			}
 		}
 		if n := len(b.coming); r.Hidden && n > 0 && b.coming[n-1].Line == r.Line {
-			b.doubts.hidden.add(r.Line)
+			b.doubts.hidden.addPerson(b.coming[n-1], "")
 		}
 	}
 	if len(b.coming)+len(b.skipped) == 0 {
@@ -217,7 +222,7 @@ func readRows(t *table.Table, p *plan, d *decisions) (*List, error) {
 	if len(list.Attendees) == 0 {
 		list.Notices = []notice.Notice{nobodyInvited(list.Skipped, len(list.Cancelled))}
 	}
-	list.Notices = slices.Concat(list.Notices, lost.notices(), b.doubts.addressNotices(b.layout, list.Attendees), p.notices,
+	list.Notices = slices.Concat(list.Notices, lost.notices(), b.doubts.addressNotices(b.layout, list.Attendees, p.lists != nil), p.notices,
 		otherSheets(t, list, b.orders), tableNotices(t, titles, otherRows), b.statuses.notices(b.layout, b.census.rows),
 		b.doubts.statusNotices(b.layout, b.census, b.skips), b.doubts.otherNotices())
 	return list, nil

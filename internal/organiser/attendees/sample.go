@@ -43,14 +43,16 @@ func SampleOf(data []byte, opts Options) *Sample {
 // fill takes the first rows and, from the other surveyed rows, a few skipped ones and those that the questions are about.
 func (s *Sample) fill(t *table.Table, surveyed [][]string, l layout, list *List) {
 	s.Headers, s.Sheet, s.Sheets = paddedHeader(t, surveyed), t.Sheet, t.Sheets
+	wanted, asked, read := map[int]bool{}, map[int]bool{}, map[int]bool{}
+	for _, n := range list.Notices {
+		if len(n.Answers) > 0 {
+			wanted[n.Line], asked[n.Column] = true, true
+		}
+	}
 	secret := make([]bool, len(s.Headers))
 	for i, header := range s.Headers {
-		secret[i] = !l.uses(i+1, statusFields...) && isSecretColumn(t, header, surveyed, i)
+		secret[i] = !l.uses(i+1, statusFields...) && isSecretColumn(t, header, surveyed, i, asked[i+1] && header != "")
 		s.Headers[i] = abbreviate(header)
-	}
-	wanted, read := map[int]bool{}, map[int]bool{}
-	for _, n := range list.Notices {
-		wanted[n.Line] = wanted[n.Line] || len(n.Answers) > 0
 	}
 	for _, c := range l.columns() {
 		read[c.Number] = true
@@ -83,8 +85,12 @@ func (s *Sample) fill(t *table.Table, surveyed [][]string, l layout, list *List)
 	}
 }
 
-// isSecretColumn is hasSecrets for the column with index i. If no header was recognised, one of the first rows may still be one.
-func isSecretColumn(t *table.Table, header string, rows [][]string, i int) bool {
+// isSecretColumn is hasSecrets for the column with index i, except that it allows upper-case words. If no header was recognised, one of
+// the first rows may still be one.
+func isSecretColumn(t *table.Table, header string, rows [][]string, i int, asked bool) bool {
+	secret := func(label string, values []string) bool {
+		return hasSecrets(label, nil) || hasSecrets(label, values) && !areWords(values, asked)
+	}
 	values := make([]string, len(rows))
 	for j, cells := range rows {
 		values[j] = table.Row{Cells: cells}.Cell(i)
@@ -93,12 +99,12 @@ func isSecretColumn(t *table.Table, header string, rows [][]string, i int) bool 
 		const mostTitles = 3
 		for j := range min(len(rows), mostTitles+1) {
 			// The header is the first row that is as wide as the next.
-			if j+1 < len(rows) && len(rows[j]) >= len(rows[j+1]) && len(rows[j]) > 1 && hasSecrets(values[j], values[j+1:]) || hasSecrets(values[j], nil) {
+			if j+1 < len(rows) && len(rows[j]) >= len(rows[j+1]) && len(rows[j]) > 1 && secret(values[j], values[j+1:]) || hasSecrets(values[j], nil) {
 				return true
 			}
 		}
 	}
-	return hasSecrets(header, values)
+	return secret(header, values)
 }
 
 // storedText returns the row's details as one text. An import stores and shows them, so they are no secret.

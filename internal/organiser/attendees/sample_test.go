@@ -30,6 +30,7 @@ func TestSampleHidesSecrets(t *testing.T) {
 		"Name,Secret\nAna,Apple\nBen,Pear\n", "Wer,Secret\nAna,Apple\nBen,Pear\n", "Title\nWer,Koodi\nAna,KQZMX\nBen,PWTRB\n", "Ana,KQZMX\nBen,PWTRB\n",
 		"Name,Notes\nAna,vegan\nBen,vegan\nCy,use s3cr3t1\n", "Name,Barcode\nAna,KQZMX\n", "Name,City,Secret\nBen,Lima,Pear\nSilva,Ana,Lima,Apple\n",
 		"Name,Ticket #,Ticket ID\nAna,1,KQZMX\nBen,2,PWTRB\n", "Name,Email\nAna,ana@example.org\n\nName,Secret,Email\nAna,Apple,x\n",
+		"Name,Koodi\nAna,KQZMX\nBen,PWTRB\nCy,TEST\nDi,ABEKO\n", "Name,Access code\nAna,KQZMX\nBen,APE\n",
 	} {
 		opts := attendees.Options{}
 		if strings.Contains(text, "Barcode") {
@@ -45,6 +46,21 @@ func TestSampleHidesSecrets(t *testing.T) {
 			if slices.ContainsFunc([]string{"Apple", "Pear", "KQZMX", "PWTRB", "s3cr3t"}, has) || !has("Ana") && !has("Ben") {
 				t.Errorf("%q: got %s", text, got)
 			}
+		}
+	}
+}
+
+func TestSampleShowsUpperCaseWords(t *testing.T) {
+	for _, text := range []string{
+		"Name,Ville\nAna,DUPONT\nBen,MARTIN\n", "Name,Labo\nAna,CNRS\nBen,INRIA\n", "Name,Firmen-Kürzel\nAna,CNRS\nBen,CERN\n",
+		"Qui,Labo\nDUPONT,CERN\nMARTIN,INRIA\n",
+	} {
+		s := attendees.SampleOf([]byte(text), attendees.Options{})
+		if list, err := attendees.Parse([]byte(text), attendees.Options{}); err == nil {
+			s = &list.Sample
+		}
+		if got := fmt.Sprint(s.Rows); strings.Contains(got, attendees.Masked) {
+			t.Errorf("%q: got %s", text, got)
 		}
 	}
 }

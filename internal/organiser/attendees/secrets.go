@@ -41,3 +41,23 @@ func hasSecrets(label string, values []string) bool {
 	// Random codes lack a digit now and then, and short ones differ from words in that they never repeat.
 	return 2*codes > len(values) || len(values) > 0 && 10*(codes+len(tokens)) > 9*len(values)
 }
+
+var upperCaseWord, consonants = regexp.MustCompile(`^[A-Z][A-Z.&'-]*$`), regexp.MustCompile(`[B-DF-HJ-NP-TV-XZ]{3}`)
+
+// areWords tells a column of upper-case names or acronyms from one of codes. Codes have nearly all one length, and some cannot be
+// pronounced. If the header suggests words, it is enough that the values have no other characters.
+func areWords(values []string, suggested bool) bool {
+	lengths, all, most, unpronounceable := map[int]int{}, 0, 0, false
+	for _, value := range values {
+		switch {
+		case looksSecret(value):
+			return false
+		case upperCaseWord.MatchString(value):
+			lengths[len(value)]++
+			all, most, unpronounceable = all+1, max(most, lengths[len(value)]), unpronounceable || consonants.MatchString(value)
+		case token.MatchString(value) && !capitalised.MatchString(value):
+			return false
+		}
+	}
+	return suggested || !unpronounceable || 3*most <= 2*all
+}

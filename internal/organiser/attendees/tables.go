@@ -135,7 +135,7 @@ func tableNotices(t *table.Table, titles, otherRows tally) []notice.Notice {
 		otherRows.notices("other_table", 0, "Rows that are skipped, because they belong to a table with another header", advice))
 	h := newHeaderTest(t.Header)
 	if i := slices.IndexFunc(t.Above, func(r table.Row) bool { return h.matches(r, true) }); i >= 0 && i < len(t.Above)-1 {
-		above := tally{len(t.Above) - i, t.Above[i].Line}
+		above := tally{rows: len(t.Above) - i, firstLine: t.Above[i].Line}
 		notices = append(notices, above.notices("other_table", 0,
 			fmt.Sprintf("Rows that are not read, because they belong to a table above the header on line %d", t.Header.Line), advice)...)
 	}

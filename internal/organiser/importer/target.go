@@ -172,7 +172,7 @@ func (g Gateway) saveList(l *Ledger, o Options) error {
 	if l.SharedIn = 0; t.Name == "" {
 		return nil
 	}
-	if o.File != nil {
+	if o.File != nil && !o.File.Exported { // the list's choices are about another kind of file
 		t.Choices = o.File.Choices
 	}
 	list := gatewayv1.GuestList_builder{Name: t.Name, Choices: t.Choices.Proto()}.Build()

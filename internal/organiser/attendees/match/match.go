@@ -76,7 +76,7 @@ type Result struct {
 	Rows []Row
 	// Transferred are the invitations without a row whose ticket someone else holds now.
 	Transferred []int
-	// Missing are the other invitations without a row, except removed and anonymous ones and the Others of Ambiguous rows.
+	// Missing are the other invitations without a row, except removed and anonymous ones, the list's Nameless and the Others of Ambiguous rows.
 	Missing []int
 }
 
@@ -99,7 +99,7 @@ func ListUntil(list *attendees.List, known []Known, stop func() error) (*Result,
 	if err := stop(); err != nil {
 		return nil, err
 	}
-	return m.classify(), nil
+	return m.classify(list.Nameless), nil
 }
 
 // Traces returns hashes by which a later correction of the name, the address or the ticket is recognised after the details are erased.
@@ -142,7 +142,11 @@ func hash(values ...string) string {
 	return hex.EncodeToString(sum[:16])
 }
 
-func (m *matcher) classify() *Result {
+func (m *matcher) classify(nameless []string) *Result {
+	listed := map[string]bool{}
+	for _, ticket := range nameless {
+		listed[attendees.Fold(ticket)] = true
+	}
 	result := &Result{Rows: make([]Row, len(m.rows))}
 	transferred, doubtful := map[int]bool{}, map[int]bool{}
 	for i, r := range m.rows {
@@ -170,6 +174,7 @@ func (m *matcher) classify() *Result {
 	for k, one := range m.known {
 		switch {
 		case one.taken || doubtful[k] || one.State == StateRemoved || one.Details == attendees.Details{}:
+		case one.Name == "" && one.Email == "" && listed[attendees.Fold(one.Ticket)]:
 		case transferred[k]:
 			result.Transferred = append(result.Transferred, k)
 		default:

@@ -35,7 +35,7 @@ export function describe(setting, value, response) {
 		return left === "email" ? words.noAddresses : words.ignore({ field });
 	case "status": return (right === "skip" ? words.skipStatus : words.inviteStatus)({ status: left });
 	case "skip": return (right ? words.skipValue : words.skipEmpty)({ column: referredColumn(left, response), value: right });
-	case "answer": return right === "skip" && /** @type {Record<string, string>} */ (words.skipAll)[left] || words.kept;
+	case "answer": return right === "skip" && /** @type {Record<string, string>} */ (words.skipAll)[left.split("@")[0]] || words.kept;
 	case "sheet": return words.readSheet({ sheet: value });
 	default: return words.useList({ list: value });
 	}
@@ -53,9 +53,11 @@ export function choiceControls({ get, set, useList }) {
 
 	/** Replaces the remembered choices with those that apply to this file, except one. @param {string} choice @param {Setting} setting @param {ImportGuestsResponse} response */
 	function undo(choice, setting, { choices = get(), notices }) {
-		const unfit = notices.filter(({ code }) => code === "choice_not_applied").map(({ values }) => values.choice), kept = noChoices();
-		for (const key of settings) kept[key] = (choices[key] ?? []).filter(one => !unfit.includes(one) && (key !== setting || one !== choice));
-		return set({ ...kept, sheet: unfit.includes(choices.sheet) ? "" : choices.sheet }, true);
+		/** An older gateway names the choice only in the text. @param {string} one */
+		const unfit = one => notices.some(({ code, text, values }) => code === "choice_not_applied" && (values ? values.choice === one : text.includes(JSON.stringify(one))));
+		const kept = noChoices();
+		for (const key of settings) kept[key] = (choices[key] ?? []).filter(one => !unfit(one) && (key !== setting || one !== choice));
+		return set({ ...kept, sheet: unfit(choices.sheet) ? "" : choices.sheet }, true);
 	}
 
 	return {

@@ -4,6 +4,7 @@ import { Refused } from "../../../lib/api.js";
 import { button, confirmDanger, fill, make } from "../../../lib/dom.js";
 import guestWords from "../../../words/board/guests.js";
 import words from "../../../words/board/guest-import.js";
+import { describeError, errorNodes } from "../../errors.js";
 import { field, parseCount, showFieldErrors } from "../../field.js";
 import { actions, callout, card, linkButton, pageHeader, pageURL, progress } from "../../parts.js";
 import { choiceControls, noChoices } from "./choices.js";
@@ -92,14 +93,17 @@ export function importView({ api, store }, imported) {
 	/** @param {unknown} error */
 	function fail(error) {
 		if (error instanceof Refused && error.reason === "UPLOAD_TOO_LARGE") failure.textContent = words.tooManyRows({ rows: maxInvitations });
-		else if (!showFieldErrors({ "options.list": name }, error)) failure.textContent = explain(error);
+		else if (!showFieldErrors({ "options.list": name }, error)) failure.replaceChildren(...explain(error) === describeError(error) ? errorNodes(error) : [explain(error)]);
 		render();
 	}
 
 	async function preview() {
 		request.abort();
 		const { signal } = request = new AbortController(), list = lists.value || nameInput.value.trim().replace(/\s+/g, " ");
-		const options = { list, choices, forgetChoices, sync: !!file && !sync.element.hidden && sync.get(), count: anonymous }, wanted = !!file || anonymous > 0;
+		const { answer, ...known } = choices; // an older gateway refuses this field
+		const options = {
+			list, choices: /** @type {typeof choices} */ (answer.length ? choices : known), forgetChoices, sync: !!file && !sync.element.hidden && sync.get(), count: anonymous,
+		}, wanted = !!file || anonymous > 0;
 		[previewed, failure.textContent, retry.hidden] = [undefined, "", true];
 		stale.replaceChildren();
 		name.setError(wanted && !list ? words.needsName : "");

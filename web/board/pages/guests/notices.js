@@ -20,7 +20,9 @@ const vague = ["unreadable_file", "invalid_file", "invalid_choice"];
 export const columnName = (number, header) => header || words.column({ n: number });
 
 /** Returns the notice in the page's language, or "" if its code is unknown. @param {Notice} notice */
-export function noticeText({ code, count, line, column, values = {}, fixes }) {
+export function noticeText({ code, text, count, line, column, values, fixes }) {
+	if (!values) return text; // from an older gateway
+	if (code === "possible_status" && values.empty) [code, count] = ["possible_status_empty", Number(values.empty)];
 	const message = code === "local_links" ? guestWords.localLinks : causes[values.cause] ?? notices[code];
 	const value = code === "similar_list" ? fixes[0]?.values[0] : values.value;
 	return format(message ?? "", { ...values, value, n: count, line: Number(values.line ?? line), column: columnName(column, values.column) });
@@ -28,12 +30,13 @@ export function noticeText({ code, count, line, column, values = {}, fixes }) {
 
 /** Returns a paragraph that words a notice. If that says less than the gateway's English text, the text follows for the volunteer. @param {Notice} notice */
 export function wordNotice(notice) {
-	const text = noticeText(notice), precise = !!text && (!vague.includes(notice.code) || !!causes[notice.values?.cause]);
+	const text = noticeText(notice), precise = !!text && (!notice.values || !vague.includes(notice.code) || !!causes[notice.values.cause]);
 	return [make("p", {}, text || words.unknown), ...precise ? [] : [technical(notice.text)]];
 }
 
 /** Says in a few words why a row is skipped. @param {SkippedRow} row */
-export function skipText({ code, column, header, value, earlierLine }) {
+export function skipText({ code, column, header, value, earlierLine, reason }) {
+	if (!code) return reason; // from an older gateway
 	const message = column ? skips[value ? "value" : "empty"] : skips[code];
 	return format(message ?? words.skipped, { column: columnName(column, header), value, earlier: earlierLine });
 }

@@ -33,7 +33,7 @@ export function sortNotices(response) {
 	const questions = [], notes = [];
 	for (const notice of [...firstRow(response), ...response.notices]) {
 		const keep = `${notice.code}=keep`;
-		if (notice.code === "first_row" || notice.code === "similar_list") {
+		if (response.sample && (notice.code === "first_row" || notice.code === "similar_list")) { // an older gateway has no sample, and takes no answers
 			if (!response.choices?.answer?.includes(keep)) questions.unshift({ ...notice, answers: [fix("answer", keep), ...notice.fixes] });
 		} else if (notice.answers?.length && headings[notice.code]) {
 			questions.push(notice);
