@@ -246,6 +246,7 @@ declare module "*/words/board/import-notices.js" {
 			"possible_names": Template<"column">;
 			"possible_organisation": Template<"column">;
 			"possible_status": Template<"column" | "n" | "value">;
+			"possible_status_empty": Template<"column" | "n" | "value">;
 			"question_marks": Template<"line">;
 			"repeated_person": Template<"line" | "n">;
 			"second_invitation": Template<"line" | "n">;

@@ -1637,7 +1637,7 @@ type UndoImportResponse_builder struct {
 
 	// The new guests who are deleted.
 	Deleted uint32
-	// Those of `deleted` whose link was mailed.
+	// Those of `deleted` whose link may have been mailed.
 	Mailed uint32
 	// The earlier guests who get back their details, state and place on the list.
 	Restored uint32
@@ -3336,7 +3336,7 @@ type DeleteGuestsResponse_builder struct {
 
 	// The number of deleted guests.
 	Deleted uint32
-	// The number of deleted guests whose link was mailed.
+	// The number of deleted guests whose link may have been mailed.
 	Mailed uint32
 	// The number of selected guests who stay, because they have joined.
 	Joined uint32
