@@ -40,7 +40,7 @@ func TestDeletionLeavesNoTrace(t *testing.T) {
 	want(t, "update", err, nil)
 	want(t, "guest", gueststore.Update(t.Context(), g.Vault, []vault.InvitationID{id}, func(_ int, g gueststore.Guest) { g.AddMembership("list") }), nil)
 
-	if !deleteInvitation(t, g, id) || !deleteInvitation(t, g, id) {
+	if first, again := deleteInvitation(t, g, id), deleteInvitation(t, g, id); !first || !again {
 		t.Fatal("want the invitation deleted, also in a repeated call")
 	}
 	for _, key := range []string{codestore.InvitationKey(id), gueststore.Key(id), badgestore.Key(printed)} {

@@ -47,6 +47,10 @@ func TestGuestModel(t *testing.T) {
 				{"change an address", m.changeAddress},
 				{"change an address", m.changeAddress},
 				{"refund a ticket", m.refund},
+				{"delete a guest", m.deleteGuest},
+				{"delete guests who are joining", m.deleteDuringJoins},
+				{"undo an import", m.undoImport},
+				{"undo an import during a crash", m.undoDuringCrash},
 				{"pause", m.pause},
 				{"back up", m.backUp},
 				{"restore", m.restore},
@@ -90,6 +94,7 @@ type guestModel struct {
 	nameAt    map[string]string    // by address
 	dead      map[string]bool      // addresses to which no new message may go
 	mayRepeat map[string]int       // by address
+	deleted   []string             // the links of deleted guests
 }
 
 type arrival struct{ from, to string }
@@ -127,7 +132,7 @@ func newGuestModel(t *testing.T, seed uint64) *guestModel {
 	harness.CopyAll(t, harness.SecretsOf(t), m.keys())
 	m.start("--begin")
 	t.Cleanup(m.stop)
-	m.add("Attendees", 50)
+	m.add("Attendees", 66)
 	m.add("Speakers", 10)
 	m.importAll()
 	m.backUp()
@@ -337,8 +342,12 @@ func (m *guestModel) poll() bool {
 	return m.inFlight != nil
 }
 
+func (m *guestModel) sender() int {
+	return slices.Index([]string{senderOf(0), senderOf(1)}, m.inFlight.from)
+}
+
 func (m *guestModel) killSender() {
-	n := slices.Index([]string{senderOf(0), senderOf(1)}, m.inFlight.from)
+	n := m.sender()
 	m.gateways[n].kill()
 	m.mayRepeat[m.inFlight.to]++
 	m.sendSome()
@@ -385,6 +394,7 @@ func (m *guestModel) restore() {
 	harness.CopyAll(m.t, lostKeys, m.keys())
 	harness.MustRun(m.t, "restore", m.backups, "--data", m.data, "--withdrawals", m.withdrawals()[0], "--withdrawals", m.withdrawals()[1])
 	m.start("--join")
+	m.checkDeleted()
 	m.importAll()
 	m.call(func(ctx context.Context) error {
 		without := gatewayv1.GuestSelection_builder{States: []gatewayv1.GuestState{gatewayv1.GuestState_GUEST_STATE_NO_LINK}}.Build()
@@ -409,10 +419,21 @@ func (m *guestModel) restore() {
 
 var mailedLink = regexp.MustCompile(`https://\S+#pin=\w+`)
 
+func codeIn(link string) string { return link[strings.Index(link, "=")+1:] }
+
+func (m *guestModel) inspect(link string) (r *gatewayv1.InspectCodeResponse, err error) {
+	err = client.Persist(m.t.Context(), func(ctx context.Context) (err error) {
+		r, err = gatewayv1.NewAccountServiceClient(m.conn.Conn()).InspectCode(ctx, gatewayv1.InspectCodeRequest_builder{Code: codeIn(link)}.Build())
+		return err
+	}, nil)
+	return r, err
+}
+
 func (m *guestModel) finish() {
 	for m.reply(); m.mailing().GetState() == gatewayv1.MailingState_MAILING_STATE_RUNNING; m.reply() {
 		m.poll()
 	}
+	m.checkDeleted()
 	copies, addressOf := map[string]int{}, map[string]string{}
 	for _, message := range m.smtp.Take(m.t) {
 		link, to := mailedLink.FindString(message.Text), message.Recipient
@@ -423,11 +444,7 @@ func (m *guestModel) finish() {
 	}
 	working := map[string]int{} // by address
 	for link, to := range addressOf {
-		var r *gatewayv1.InspectCodeResponse
-		err := client.Persist(m.t.Context(), func(ctx context.Context) (err error) {
-			r, err = gatewayv1.NewAccountServiceClient(m.conn.Conn()).InspectCode(ctx, gatewayv1.InspectCodeRequest_builder{Code: link[strings.Index(link, "=")+1:]}.Build())
-			return err
-		}, nil)
+		r, err := m.inspect(link)
 		if err != nil {
 			continue
 		}

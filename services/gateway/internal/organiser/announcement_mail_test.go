@@ -188,6 +188,29 @@ func TestAnnouncementMailStops(t *testing.T) {
 	e.WantMailed(e.SendMailing(gatewayv1.MailingOptions_builder{})[2:], "Guest000 Guest001 Guest002 Guest003")
 }
 
+func TestOverviewShowsPausedAnnouncement(t *testing.T) {
+	t.Parallel()
+	e := startMailing(t)
+	e.ImportList("*", eventtest.GuestHeader+eventtest.GuestRows(3), eventtest.Into("Attendees", false))
+	id := e.postForMail("Wrong hall", 0)
+	arrived, proceed := e.HoldMessages()
+	_, err := e.mailAnnouncement(announcementMail{Announcement: id})
+	e.Must(err)
+	<-arrived
+	if e.WantOverview(t, "OPEN invited=3 mailed=0 joined=0 met=0: no_backup").GetMailing() {
+		t.Error("the checklist would say that the invitations are being sent")
+	}
+	_, err = e.Host.PauseMailing(t.Context())
+	e.Must(err)
+	close(proceed)
+	e.WantOverview(t, "OPEN invited=3 mailed=0 joined=0 met=0: mail_paused no_backup")
+	e.SetClosing(t, client.Now().Add(-time.Second), time.Hour)
+	e.WantOverview(t, "UPLOADING invited=3 mailed=0 joined=0 met=0: mail_paused no_backup")
+	_, err = gatewayv1.NewAnnouncementServiceClient(e.Host).WithdrawAnnouncement(t.Context(), gatewayv1.WithdrawAnnouncementRequest_builder{Id: id}.Build())
+	e.Must(err)
+	e.WantOverview(t, "UPLOADING invited=3 mailed=0 joined=0 met=0: no_backup")
+}
+
 func TestInvitationNamesDates(t *testing.T) {
 	t.Parallel()
 	e := startMailing(t)

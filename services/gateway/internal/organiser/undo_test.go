@@ -8,11 +8,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
 	"pinfold/internal/testkit/eventtest"
+	"pinfold/internal/vault/jobstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 
 const (
@@ -282,6 +285,22 @@ func TestUndoResumes(t *testing.T) {
 		t.Errorf("%d guests are ready", n)
 	}
 	e.ImportList("", right, eventtest.Into("Attendees", true))
+}
+
+// TestRepeatedUndoFreesImports leaves the lease as a gateway does that crashes after the last step of an undo.
+func TestRepeatedUndoFreesImports(t *testing.T) {
+	t.Parallel()
+	e := start(t)
+	e.ImportList("*", threeGuests, eventtest.Into("Attendees", false))
+	request := undoOf(e.latestImport(), false)
+	e.undoLatest(undoCounts{Deleted: 3})
+	lease, err := proto.Marshal(vaultv1.Job_builder{Claim: "undo", Until: time.Now().Add(time.Hour).UnixMilli()}.Build())
+	e.Must(err)
+	_, err = e.NATS().RequestWithContext(t.Context(), "$KV.PINFOLD_VAULT_"+eventtest.Games+"_1."+string(jobstore.Import), lease)
+	e.Must(err)
+	_, err = e.Host.UndoImport(t.Context(), request)
+	e.Must(err)
+	e.ImportList("added Ana, added Ben, added Cleo", threeGuests, eventtest.Into("Attendees", false))
 }
 
 func TestDeleteGuests(t *testing.T) {

@@ -2,11 +2,14 @@ package event
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/organiser/brand"
 	"pinfold/internal/storage/view"
+	"pinfold/internal/vault"
+	"pinfold/internal/vault/announcementstore"
 	"pinfold/internal/vault/gueststore"
 	"pinfold/internal/vault/staffstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
@@ -64,6 +67,9 @@ func (h *Handler) readOverview(ctx context.Context) (s state, err error) {
 	if s.audit, err = lifecycle.Audit(h.Vault); err != nil {
 		return s, err
 	}
+	if s.mailRunning, s.mailPaused, err = h.mailState(s.joinable()); err != nil {
+		return s, err
+	}
 	if s.counts, err = h.counts.get(h.countOverview); err != nil || !s.joinable() {
 		return s, err
 	}
@@ -74,18 +80,36 @@ func (h *Handler) readOverview(ctx context.Context) (s state, err error) {
 	if s.poster, s.posterPaused, s.walkInPlaces = poster.On, poster.Restored, poster.Room; poster.On {
 		s.posterPlaces = max(0, poster.Cap-poster.Joined)
 	}
-	m, err := gueststore.Mailing(h.Vault)
-	if err != nil {
-		return s, err
-	}
-	running := m.GetState() == gatewayv1.MailingState_MAILING_STATE_RUNNING
-	s.mailRunning = running && m.GetEpoch() == h.Vault.Epoch && !m.HasProblem() // a restore pauses it, and a problem delays it
-	s.mailPaused = running && !s.mailRunning || m.GetState() == gatewayv1.MailingState_MAILING_STATE_PAUSED
 	err = h.Runner.Query(func(_ fact.Seq, r view.Reader) error {
 		s.qrTaps = gateway.CheckQRTaps(r) == nil
 		return nil
 	})
 	return s, err
+}
+
+// mailState reports whether invitations or reminders are being mailed, and whether any mailing is paused. Only an announcement can be
+// mailed once the event is no longer joinable.
+func (h *Handler) mailState(joinable bool) (inviting, paused bool, err error) {
+	m, err := gueststore.Mailing(h.Vault)
+	if errors.Is(err, vault.ErrEnded) {
+		return false, false, nil
+	} else if err != nil {
+		return false, false, err
+	}
+	announces := m.HasNested()
+	if announces {
+		m = m.GetNested()
+		if a, err := announcementstore.Get(h.Vault, m.GetAnnouncement()); errors.Is(err, vault.ErrRetry) {
+			return false, false, err
+		} else if err != nil || a.Withdrawn { // which ends its mailing
+			return false, false, nil
+		}
+	} else if !joinable {
+		return false, false, nil
+	}
+	running := m.GetState() == gatewayv1.MailingState_MAILING_STATE_RUNNING
+	sending := running && m.GetEpoch() == h.Vault.Epoch && !m.HasProblem() // a restore pauses it, and a problem delays it
+	return sending && !announces, running && !sending || m.GetState() == gatewayv1.MailingState_MAILING_STATE_PAUSED, nil
 }
 
 // joinable reports whether the event has not closed yet.

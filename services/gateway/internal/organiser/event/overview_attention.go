@@ -51,7 +51,9 @@ func (h *Handler) attention(s state) []*gatewayv1.Attention {
 		p.flag("poster_full", s.poster && s.posterPlaces == 0)
 		p.flag("walk_ins_full", (h.GuestPins > 0 || s.poster) && s.walkInPlaces == 0)
 		p.add("walk_ins_short", s.walkInPlaces > 0 && s.walkInPlaces < s.posterPlaces, s.walkInPlaces)
-		p.flag("mail_paused", s.mailPaused)
+	}
+	p.flag("mail_paused", s.mailPaused)
+	if s.joinable() {
 		p.count("mail_refused", s.refused)
 		p.count("mail_failed", s.failed)
 		p.count("links_held", s.held)

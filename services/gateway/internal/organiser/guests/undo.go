@@ -59,8 +59,10 @@ func (h *Handler) UndoImport(ctx context.Context, req *gatewayv1.UndoImportReque
 		return nil, guestlist.Error(err)
 	case latest.GetStarted() != req.GetStartedMs():
 		return nil, notLatest()
-	case latest.GetList() == "": // it is already undone
+	case latest.GetList() == "" && req.GetDryRun():
 		return &gatewayv1.UndoImportResponse{}, nil
+	case latest.GetList() == "": // it is already undone, but a crash may have left the lease, which would block imports
+		return &gatewayv1.UndoImportResponse{}, guestlist.Error(jobstore.Import.Release(ctx, h.Vault, undoHolder))
 	case req.GetDryRun():
 		return h.undoGuests(ctx, latest, true)
 	}
