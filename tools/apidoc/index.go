@@ -37,7 +37,7 @@ var audiences = []audience{
 	{
 		title: "Organisers",
 		services: []string{
-			"Overview", "Staff", "Rules", "Branding", "Team", "Guest", "Import", "Directory", "Poster", "Announcement", "Mail", "AttendeeMail", "Result", "Report",
+			"Overview", "Staff", "Rules", "Branding", "Team", "Guest", "Import", "Directory", "Poster", "Organiser", "Mail", "AttendeeMail", "Result", "Report",
 		},
 		notes: `~BrandingService~ changes the event's look, and ~BrandService~ lets anyone read it.
 
@@ -49,7 +49,7 @@ var audiences = []audience{
 	},
 	{
 		title:    "Help desk and operators",
-		services: []string{"Operator", "Invitation", "Moderation", "Desk"},
+		services: []string{"Operator", "Invitation", "Moderation", "Desk", "Name"},
 		notes:    "A desk also signs in with ~StaffService~, and issues badges with ~BadgeService~.",
 	},
 	{title: "Audit and wall", services: []string{"Audit", "Wall"}},

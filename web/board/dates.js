@@ -4,6 +4,7 @@
  */
 
 import { call } from "../lib/api.js";
+import { localeOf } from "../lib/message.js";
 import { locale } from "../lib/words.js";
 import words from "../words/board/console.js";
 
@@ -47,7 +48,7 @@ export async function loadZone() {
 }
 
 /** The name of the browser's own time zone. */
-export const browserZone = () => new Intl.DateTimeFormat().resolvedOptions().timeZone;
+export const browserZone = () => new Intl.DateTimeFormat(locale).resolvedOptions().timeZone;
 
 /** The event's UTC offset at an instant, in ms. @param {number} ms */
 const offsetAt = ms => quarterMs * ((offsets.findLast(({ fromSlot }) => fromSlot * quarterMs <= ms) ?? offsets[0])?.quarters ?? 0);
@@ -73,8 +74,8 @@ export function formatTime(instant, style) {
 /** The day at the venue. @param {Instant} ms */
 export const formatDay = ms => formatOf("longDay").format(shifted(ms));
 
-/** Like formatDay, for text in one of the attendees' languages. @param {Instant} ms @param {string} language */
-export const formatDayIn = (ms, language) => new Date(shifted(ms)).toLocaleDateString(`${language}-u-ca-gregory-nu-latn`, { ...styles.longDay, timeZone: "UTC" });
+/** Like formatDay, for text in one of the attendees' languages. @param {Instant} ms @param {string} tag */
+export const formatDayIn = (ms, tag) => new Date(shifted(ms)).toLocaleDateString(localeOf(tag), { ...styles.longDay, calendar: "gregory", timeZone: "UTC" });
 
 /** The time at the venue, as the value of a datetime-local input. @param {Instant} ms */
 export const localInput = ms => new Date(shifted(ms)).toISOString().slice(0, 16);

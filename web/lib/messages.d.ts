@@ -9,9 +9,6 @@ export interface Methods {
 	"AccountService/GetAccount": { request: DeepPartial<GetAccountRequest>, response: GetAccountResponse };
 	"AccountService/InspectCode": { request: DeepPartial<InspectCodeRequest>, response: InspectCodeResponse };
 	"AccountService/Redeem": { request: DeepPartial<RedeemRequest>, response: Session };
-	"AnnouncementService/ListAnnouncements": { request: DeepPartial<ListAnnouncementsRequest>, response: ListAnnouncementsResponse };
-	"AnnouncementService/PostAnnouncement": { request: DeepPartial<PostAnnouncementRequest>, response: PostAnnouncementResponse };
-	"AnnouncementService/WithdrawAnnouncement": { request: DeepPartial<WithdrawAnnouncementRequest>, response: WithdrawAnnouncementResponse };
 	"AttendeeMailService/GetAttendeeMail": { request: DeepPartial<GetAttendeeMailRequest>, response: AttendeeMail };
 	"AttendeeMailService/ResumeAttendeeMail": { request: DeepPartial<ResumeAttendeeMailRequest>, response: AttendeeMail };
 	"AuditService/Export": { request: DeepPartial<ExportRequest>, response: ExportResponse };
@@ -44,7 +41,6 @@ export interface Methods {
 	"CollectionService/ListParts": { request: DeepPartial<ListPartsRequest>, response: ListPartsResponse };
 	"CollectionService/SetDesign": { request: DeepPartial<SetDesignRequest>, response: MyDesign };
 	"Deliver": { request: DeepPartial<DeliverRequest>, response: DeliverResponse };
-	"DeskService/GetNames": { request: DeepPartial<GetNamesRequest>, response: GetNamesResponse };
 	"DeskService/ListRevokedCodes": { request: DeepPartial<ListRevokedCodesRequest>, response: ListRevokedCodesResponse };
 	"DirectoryService/CheckLinks": { request: DeepPartial<CheckLinksRequest>, response: CheckLinksResponse };
 	"DirectoryService/ExportLinks": { request: DeepPartial<ExportLinksRequest>, response: ExportLinksResponse };
@@ -74,15 +70,12 @@ export interface Methods {
 	"GetTotals": { request: DeepPartial<GetTotalsRequest>, response: RewardsGetTotalsResponse };
 	"GuestService/AddGuest": { request: DeepPartial<AddGuestRequest>, response: AddGuestResponse };
 	"GuestService/ChangeGuests": { request: DeepPartial<ChangeGuestsRequest>, response: ChangeGuestsResponse };
-	"GuestService/CorrectName": { request: DeepPartial<CorrectNameRequest>, response: CorrectNameResponse };
 	"GuestService/DeleteGuestList": { request: DeepPartial<DeleteGuestListRequest>, response: DeleteGuestListResponse };
-	"GuestService/DeleteGuests": { request: DeepPartial<DeleteGuestsRequest>, response: DeleteGuestsResponse };
 	"GuestService/EditGuest": { request: DeepPartial<EditGuestRequest>, response: EditGuestResponse };
 	"GuestService/ImportGuests": { request: DeepPartial<ImportGuestsRequest>, response: ImportGuestsResponse };
 	"GuestService/ListGuestLists": { request: DeepPartial<ListGuestListsRequest>, response: ListGuestListsResponse };
 	"GuestService/ListGuests": { request: DeepPartial<ListGuestsRequest>, response: ListGuestsResponse };
 	"GuestService/PrintGuests": { request: DeepPartial<PrintGuestsRequest>, response: PrintGuestsResponse };
-	"GuestService/UndoImport": { request: DeepPartial<UndoImportRequest>, response: UndoImportResponse };
 	"ImportService/CheckInvitations": { request: DeepPartial<CheckInvitationsRequest>, response: CheckInvitationsResponse };
 	"ImportService/MatchInvitations": { request: DeepPartial<MatchInvitationsRequest>, response: MatchInvitationsResponse };
 	"ImportService/UpdateInvitations": { request: DeepPartial<UpdateInvitationsRequest>, response: UpdateInvitationsResponse };
@@ -101,7 +94,6 @@ export interface Methods {
 	"MailService/CountRecipients": { request: DeepPartial<CountRecipientsRequest>, response: CountRecipientsResponse };
 	"MailService/GetMailSetup": { request: DeepPartial<GetMailSetupRequest>, response: MailSetup };
 	"MailService/GetMailing": { request: DeepPartial<GetMailingRequest>, response: Mailing };
-	"MailService/MailAnnouncement": { request: DeepPartial<MailAnnouncementRequest>, response: MailingPlan };
 	"MailService/PauseMailing": { request: DeepPartial<PauseMailingRequest>, response: Mailing };
 	"MailService/PreviewMail": { request: DeepPartial<PreviewMailRequest>, response: MailPreview };
 	"MailService/ResumeMailing": { request: DeepPartial<ResumeMailingRequest>, response: MailingPlan };
@@ -116,6 +108,7 @@ export interface Methods {
 	"ModerationService/ListComplaints": { request: DeepPartial<ListComplaintsRequest>, response: ListComplaintsResponse };
 	"ModerationService/RestrictAccount": { request: DeepPartial<RestrictAccountRequest>, response: Moderation };
 	"MoveService/MoveAccount": { request: DeepPartial<MoveAccountRequest>, response: MoveAccountResponse };
+	"NameService/GetNames": { request: DeepPartial<GetNamesRequest>, response: GetNamesResponse };
 	"NoteService/SetNote": { request: DeepPartial<SetNoteRequest>, response: SetNoteResponse };
 	"OpenSession": { request: DeepPartial<ProveRequest>, response: Session };
 	"OperatorService/AdoptRules": { request: DeepPartial<AdoptRulesRequest>, response: ActResponse };
@@ -133,6 +126,13 @@ export interface Methods {
 	"OperatorService/RetirePin": { request: DeepPartial<RetirePinRequest>, response: ActResponse };
 	"OperatorService/RevokeAward": { request: DeepPartial<RevokeAwardRequest>, response: ActResponse };
 	"OperatorService/RevokeFriendship": { request: DeepPartial<RevokeFriendshipRequest>, response: ActResponse };
+	"OrganiserService/CorrectName": { request: DeepPartial<CorrectNameRequest>, response: CorrectNameResponse };
+	"OrganiserService/DeleteGuests": { request: DeepPartial<DeleteGuestsRequest>, response: DeleteGuestsResponse };
+	"OrganiserService/ListAnnouncements": { request: DeepPartial<ListAnnouncementsRequest>, response: ListAnnouncementsResponse };
+	"OrganiserService/MailAnnouncement": { request: DeepPartial<MailAnnouncementRequest>, response: MailingPlan };
+	"OrganiserService/PostAnnouncement": { request: DeepPartial<PostAnnouncementRequest>, response: PostAnnouncementResponse };
+	"OrganiserService/UndoImport": { request: DeepPartial<UndoImportRequest>, response: UndoImportResponse };
+	"OrganiserService/WithdrawAnnouncement": { request: DeepPartial<WithdrawAnnouncementRequest>, response: WithdrawAnnouncementResponse };
 	"OverviewService/GetOverview": { request: DeepPartial<GetOverviewRequest>, response: Overview };
 	"PairPin": { request: DeepPartial<ProveRequest>, response: Session };
 	"PosterService/GetPoster": { request: DeepPartial<GetPosterRequest>, response: Poster };

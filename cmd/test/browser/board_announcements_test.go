@@ -76,7 +76,7 @@ func TestBoardAnnouncements(t *testing.T) {
 	o.enters("Time at the venue", due.In(tokyo).Format("2006-01-02T15:04"))
 	o.clicks("Schedule")
 	o.reads("Mail it")
-	list, err := gatewayv1.NewAnnouncementServiceClient(e.Organiser(t)).ListAnnouncements(t.Context(), &gatewayv1.ListAnnouncementsRequest{})
+	list, err := gatewayv1.NewOrganiserServiceClient(e.Organiser(t)).ListAnnouncements(t.Context(), &gatewayv1.ListAnnouncementsRequest{})
 	if err != nil || len(list.GetAnnouncements()) != 1 || list.GetAnnouncements()[0].GetDueMs() != due.UnixMilli() {
 		t.Fatalf("got %v and %v, want one announcement at %d", list, err, due.UnixMilli())
 	}

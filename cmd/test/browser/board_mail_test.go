@@ -172,7 +172,7 @@ func TestBoardMail(t *testing.T) {
 	refuse(map[string]error{"p1@example.org": smtptest.Reply(450, "4.2.0 Try later")})
 	const id = "000102030405060708090a0b0c0d0e0f"
 	post := gatewayv1.PostAnnouncementRequest_builder{Id: id, Text: "Save your contacts by Friday.\nPhotos: https://example.org/photos"}.Build()
-	if _, err := gatewayv1.NewAnnouncementServiceClient(e.Organiser(t)).PostAnnouncement(t.Context(), post); err != nil {
+	if _, err := gatewayv1.NewOrganiserServiceClient(e.Organiser(t)).PostAnnouncement(t.Context(), post); err != nil {
 		t.Fatal(err)
 	}
 	evaluate[string](second.window, fmt.Sprintf(`location.hash = %q`, "#mail?selection="+url.QueryEscape(`{"query":"ana"}`)))

@@ -28,7 +28,7 @@ func TestCommandAfterCorrectedNames(t *testing.T) {
 			for query, name := range map[string]string{"ana@": "Anna Díaz", "ben@": "Ben Okri"} {
 				g := e.Guest(query)
 				e.RedeemOnNewPhone(g.GetLink())
-				_, err := gatewayv1.NewGuestServiceClient(e.OperatorWith(t, "support")).CorrectName(t.Context(),
+				_, err := gatewayv1.NewOrganiserServiceClient(e.OperatorWith(t, "support")).CorrectName(t.Context(),
 					gatewayv1.CorrectNameRequest_builder{Id: g.GetId(), Was: g.GetAttendee().GetName(), Name: name}.Build())
 				e.Must(err)
 				links[eventtest.FirstName(name)] = g.GetLink()

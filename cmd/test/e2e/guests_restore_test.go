@@ -21,7 +21,7 @@ import (
 func (e *guestEvent) announce(n int, text string) string {
 	e.T.Helper()
 	id := fmt.Sprintf("%032x", n)
-	_, err := gatewayv1.NewAnnouncementServiceClient(e.Host).PostAnnouncement(e.T.Context(), gatewayv1.PostAnnouncementRequest_builder{Id: id, Text: text}.Build())
+	_, err := gatewayv1.NewOrganiserServiceClient(e.Host).PostAnnouncement(e.T.Context(), gatewayv1.PostAnnouncementRequest_builder{Id: id, Text: text}.Build())
 	e.Must(err)
 	return id
 }
@@ -29,7 +29,7 @@ func (e *guestEvent) announce(n int, text string) string {
 // mailAnnouncement checks the local parts of the recipients' addresses, in order.
 func (e *guestEvent) mailAnnouncement(id, want string) []smtptest.Message {
 	e.T.Helper()
-	_, err := gatewayv1.NewMailServiceClient(e.Host).MailAnnouncement(e.T.Context(), gatewayv1.MailAnnouncementRequest_builder{Announcement: id}.Build())
+	_, err := gatewayv1.NewOrganiserServiceClient(e.Host).MailAnnouncement(e.T.Context(), gatewayv1.MailAnnouncementRequest_builder{Announcement: id}.Build())
 	e.Must(err)
 	e.Settled()
 	received := e.SMTP.Take(e.T)
@@ -45,7 +45,7 @@ func (e *guestEvent) mailAnnouncement(id, want string) []smtptest.Message {
 
 func (e *guestEvent) wantAnnouncements(want string) {
 	e.T.Helper()
-	r, err := gatewayv1.NewAnnouncementServiceClient(e.Host).ListAnnouncements(e.T.Context(), &gatewayv1.ListAnnouncementsRequest{})
+	r, err := gatewayv1.NewOrganiserServiceClient(e.Host).ListAnnouncements(e.T.Context(), &gatewayv1.ListAnnouncementsRequest{})
 	e.Must(err)
 	var got []string
 	for _, a := range r.GetAnnouncements() {
@@ -119,7 +119,7 @@ func TestDeletionsAndAnnouncementsAfterRestore(t *testing.T) {
 	e.undoImport()
 	_, err := e.Host.DeleteGuests(t.Context(), gatewayv1.DeleteGuestsRequest_builder{Selection: gatewayv1.GuestSelection_builder{Query: "ben"}.Build()}.Build())
 	e.Must(err)
-	_, err = gatewayv1.NewAnnouncementServiceClient(e.Host).WithdrawAnnouncement(t.Context(), gatewayv1.WithdrawAnnouncementRequest_builder{Id: wrong}.Build())
+	_, err = gatewayv1.NewOrganiserServiceClient(e.Host).WithdrawAnnouncement(t.Context(), gatewayv1.WithdrawAnnouncementRequest_builder{Id: wrong}.Build())
 	e.Must(err)
 	e.mailbox().FollowLink(http.MethodPost, e.mailbox().UnsubscribeLink(toAna), http.StatusOK, "no more")
 	wantGone := func(announcements string) {

@@ -42,7 +42,7 @@ func TestAnnouncement(t *testing.T) {
 	up, token := []string{harness.BuildBinary(t), "up", "--data", data, "--log-level", "error"}, filepath.Join(data, "keys", access.OperatorTokenFile)
 	a := letIn(t, startStage(t, up, nil), token)
 	s := startStage(t, up, nil)
-	organiser := gatewayv1.NewAnnouncementServiceClient(harness.NewApps(s.phones[0], token).Organiser(t))
+	organiser := gatewayv1.NewOrganiserServiceClient(harness.NewApps(s.phones[0], token).Organiser(t))
 	post := func(id string) error {
 		text := strings.Repeat("Lunch is in hall B. ", 14) // the longest text
 		_, err := organiser.PostAnnouncement(t.Context(), gatewayv1.PostAnnouncementRequest_builder{Id: id, Text: text}.Build())

@@ -178,7 +178,7 @@ var methods = map[string]cost{
 	audit + "GetCheckpoint":  dear, // signs one that nobody has asked for yet
 
 	"/pinfold.gateway.v1.DeskService/ListRevokedCodes": act,  // decodes every code
-	"/pinfold.gateway.v1.DeskService/GetNames":         scan, // decrypts up to 500 cards and invitations
+	"/pinfold.gateway.v1.NameService/GetNames":         scan, // decrypts up to 500 cards and invitations
 
 	staff + "InspectStaffLink": open,
 	staff + "EnrolStaff":       open,
@@ -199,9 +199,13 @@ var methods = map[string]cost{
 
 	"/pinfold.gateway.v1.MoveService/MoveAccount": open,
 
-	"/pinfold.gateway.v1.AnnouncementService/ListAnnouncements":    read,
-	"/pinfold.gateway.v1.AnnouncementService/PostAnnouncement":     act,
-	"/pinfold.gateway.v1.AnnouncementService/WithdrawAnnouncement": act,
+	"/pinfold.gateway.v1.OrganiserService/ListAnnouncements":    read,
+	"/pinfold.gateway.v1.OrganiserService/PostAnnouncement":     act,
+	"/pinfold.gateway.v1.OrganiserService/WithdrawAnnouncement": act,
+	"/pinfold.gateway.v1.OrganiserService/MailAnnouncement":     act,
+	"/pinfold.gateway.v1.OrganiserService/UndoImport":           act,
+	"/pinfold.gateway.v1.OrganiserService/DeleteGuests":         act,
+	"/pinfold.gateway.v1.OrganiserService/CorrectName":          act,
 
 	"/pinfold.gateway.v1.PosterService/GetPoster": read,
 	"/pinfold.gateway.v1.PosterService/SetPoster": act,
@@ -227,10 +231,7 @@ var methods = map[string]cost{
 	guests + "DeleteGuestList": act,
 	guests + "AddGuest":        act,
 	guests + "EditGuest":       act,
-	guests + "CorrectName":     act,
 	guests + "ChangeGuests":    act,
-	guests + "DeleteGuests":    act,
-	guests + "UndoImport":      act,
 	guests + "ImportGuests":    export,
 	guests + "PrintGuests":     export,
 
@@ -248,7 +249,6 @@ var methods = map[string]cost{
 	mail + "SaveMailServer":   act,
 	mail + "SaveMailMessages": act,
 	mail + "StartMailing":     act,
-	mail + "MailAnnouncement": act,
 	mail + "PauseMailing":     act,
 	mail + "ResumeMailing":    act,
 	mail + "SendTestMail":     act,

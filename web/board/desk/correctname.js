@@ -23,7 +23,7 @@ export const correctNameButton = (call, { id, attendee }, reload) => button(word
 	const input = make("input", { value: was, required: true, dir: "auto", ...verbatim, autocapitalize: "words" });
 	const label = make("label", {}, words.details.name, input);
 	while (await ask(title, [means], { yes: save }, words.no, label, error)) {
-		error.textContent = await call("GuestService/CorrectName", { id, name: input.value, was }).then(() => "", explain);
+		error.textContent = await call("OrganiserService/CorrectName", { id, name: input.value, was }).then(() => "", explain);
 		if (!error.textContent) break;
 	}
 	await reload();

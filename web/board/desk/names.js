@@ -15,7 +15,7 @@ const batch = 500;
 export async function loadNames(call, wearers) {
 	const ids = Array.from(new Set(wearers)).filter(Boolean), /** @type {Names} */ names = {};
 	for (let first = 0; first < ids.length; first += batch) {
-		const response = await call("DeskService/GetNames", { wearers: ids.slice(first, first + batch) }).catch(() => ({ names: [] }));
+		const response = await call("NameService/GetNames", { wearers: ids.slice(first, first + batch) }).catch(() => ({ names: [] }));
 		for (const one of response.names) names[one.wearer] = one;
 	}
 	return names;

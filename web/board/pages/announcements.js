@@ -26,7 +26,7 @@ export function page(board) {
 
 	/** @param {Announcement} announcement */
 	async function withdraw(announcement) {
-		await api.call("AnnouncementService/WithdrawAnnouncement", { id: announcement.id });
+		await api.call("OrganiserService/WithdrawAnnouncement", { id: announcement.id });
 		withdrawn = announcement;
 		await store.refresh([source]);
 		undo.querySelector("button")?.focus();

@@ -19,7 +19,7 @@ export function page(board) {
 	const cards = make("div", { className: "stack", hidden: true }, sending.element, announcement.element, server.element, messages.element, attendees.element);
 	return {
 		element: make("div", { id: "mail-page" }, pageHeader(words.pages.mail), cards),
-		needs: ["MailService/GetMailSetup", "MailService/GetMailing", "AttendeeMailService/GetAttendeeMail", "AnnouncementService/ListAnnouncements", "GuestService/ListGuestLists"],
+		needs: ["MailService/GetMailSetup", "MailService/GetMailing", "AttendeeMailService/GetAttendeeMail", "OrganiserService/ListAnnouncements", "GuestService/ListGuestLists"],
 		render() {
 			const setup = board.store.get("MailService/GetMailSetup");
 			if (!setup) return;

@@ -9,7 +9,6 @@ package gatewayv1
 import (
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
-	_ "pinfold/proto/pinfold/access/v1"
 	reflect "reflect"
 	unsafe "unsafe"
 )
@@ -612,7 +611,7 @@ var File_pinfold_gateway_v1_announcement_proto protoreflect.FileDescriptor
 
 const file_pinfold_gateway_v1_announcement_proto_rawDesc = "" +
 	"\n" +
-	"%pinfold/gateway/v1/announcement.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\"|\n" +
+	"%pinfold/gateway/v1/announcement.proto\x12\x12pinfold.gateway.v1\"|\n" +
 	"\fAnnouncement\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\tR\x04text\x12\x15\n" +
@@ -635,14 +634,7 @@ const file_pinfold_gateway_v1_announcement_proto_rawDesc = "" +
 	"\fannouncement\x18\x01 \x01(\v2 .pinfold.gateway.v1.AnnouncementR\fannouncement\"-\n" +
 	"\x1bWithdrawAnnouncementRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\"\x1e\n" +
-	"\x1cWithdrawAnnouncementResponse2\x87\x03\n" +
-	"\x13AnnouncementService\x12w\n" +
-	"\x11ListAnnouncements\x12,.pinfold.gateway.v1.ListAnnouncementsRequest\x1a-.pinfold.gateway.v1.ListAnnouncementsResponse\"\x05\xa2\x94%\x01\n" +
-	"\x12t\n" +
-	"\x10PostAnnouncement\x12+.pinfold.gateway.v1.PostAnnouncementRequest\x1a,.pinfold.gateway.v1.PostAnnouncementResponse\"\x05\xa2\x94%\x01\n" +
-	"\x12\x80\x01\n" +
-	"\x14WithdrawAnnouncement\x12/.pinfold.gateway.v1.WithdrawAnnouncementRequest\x1a0.pinfold.gateway.v1.WithdrawAnnouncementResponse\"\x05\xa2\x94%\x01\n" +
-	"B,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
+	"\x1cWithdrawAnnouncementResponseB,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
 
 var file_pinfold_gateway_v1_announcement_proto_msgTypes = make([]protoimpl.MessageInfo, 8)
 var file_pinfold_gateway_v1_announcement_proto_goTypes = []any{
@@ -659,14 +651,8 @@ var file_pinfold_gateway_v1_announcement_proto_depIdxs = []int32{
 	0, // 0: pinfold.gateway.v1.AnnouncementChanges.changed:type_name -> pinfold.gateway.v1.Announcement
 	0, // 1: pinfold.gateway.v1.ListAnnouncementsResponse.announcements:type_name -> pinfold.gateway.v1.Announcement
 	0, // 2: pinfold.gateway.v1.PostAnnouncementResponse.announcement:type_name -> pinfold.gateway.v1.Announcement
-	2, // 3: pinfold.gateway.v1.AnnouncementService.ListAnnouncements:input_type -> pinfold.gateway.v1.ListAnnouncementsRequest
-	4, // 4: pinfold.gateway.v1.AnnouncementService.PostAnnouncement:input_type -> pinfold.gateway.v1.PostAnnouncementRequest
-	6, // 5: pinfold.gateway.v1.AnnouncementService.WithdrawAnnouncement:input_type -> pinfold.gateway.v1.WithdrawAnnouncementRequest
-	3, // 6: pinfold.gateway.v1.AnnouncementService.ListAnnouncements:output_type -> pinfold.gateway.v1.ListAnnouncementsResponse
-	5, // 7: pinfold.gateway.v1.AnnouncementService.PostAnnouncement:output_type -> pinfold.gateway.v1.PostAnnouncementResponse
-	7, // 8: pinfold.gateway.v1.AnnouncementService.WithdrawAnnouncement:output_type -> pinfold.gateway.v1.WithdrawAnnouncementResponse
-	6, // [6:9] is the sub-list for method output_type
-	3, // [3:6] is the sub-list for method input_type
+	3, // [3:3] is the sub-list for method output_type
+	3, // [3:3] is the sub-list for method input_type
 	3, // [3:3] is the sub-list for extension type_name
 	3, // [3:3] is the sub-list for extension extendee
 	0, // [0:3] is the sub-list for field type_name
@@ -685,7 +671,7 @@ func file_pinfold_gateway_v1_announcement_proto_init() {
 			NumEnums:      0,
 			NumMessages:   8,
 			NumExtensions: 0,
-			NumServices:   1,
+			NumServices:   0,
 		},
 		GoTypes:           file_pinfold_gateway_v1_announcement_proto_goTypes,
 		DependencyIndexes: file_pinfold_gateway_v1_announcement_proto_depIdxs,

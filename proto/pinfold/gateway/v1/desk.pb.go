@@ -72,228 +72,6 @@ func (x IssuedKind) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
-type GetNamesRequest struct {
-	state              protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Wearers []string               `protobuf:"bytes,1,rep,name=wearers,proto3"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
-}
-
-func (x *GetNamesRequest) Reset() {
-	*x = GetNamesRequest{}
-	mi := &file_pinfold_gateway_v1_desk_proto_msgTypes[0]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *GetNamesRequest) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*GetNamesRequest) ProtoMessage() {}
-
-func (x *GetNamesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_desk_proto_msgTypes[0]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-func (x *GetNamesRequest) GetWearers() []string {
-	if x != nil {
-		return x.xxx_hidden_Wearers
-	}
-	return nil
-}
-
-func (x *GetNamesRequest) SetWearers(v []string) {
-	x.xxx_hidden_Wearers = v
-}
-
-type GetNamesRequest_builder struct {
-	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
-
-	// Up to 500 wearer ids.
-	Wearers []string
-}
-
-func (b0 GetNamesRequest_builder) Build() *GetNamesRequest {
-	m0 := &GetNamesRequest{}
-	b, x := &b0, m0
-	_, _ = b, x
-	x.xxx_hidden_Wearers = b.Wearers
-	return m0
-}
-
-type GetNamesResponse struct {
-	state            protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Names *[]*WearerNames        `protobuf:"bytes,1,rep,name=names,proto3"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
-}
-
-func (x *GetNamesResponse) Reset() {
-	*x = GetNamesResponse{}
-	mi := &file_pinfold_gateway_v1_desk_proto_msgTypes[1]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *GetNamesResponse) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*GetNamesResponse) ProtoMessage() {}
-
-func (x *GetNamesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_desk_proto_msgTypes[1]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-func (x *GetNamesResponse) GetNames() []*WearerNames {
-	if x != nil {
-		if x.xxx_hidden_Names != nil {
-			return *x.xxx_hidden_Names
-		}
-	}
-	return nil
-}
-
-func (x *GetNamesResponse) SetNames(v []*WearerNames) {
-	x.xxx_hidden_Names = &v
-}
-
-type GetNamesResponse_builder struct {
-	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
-
-	// One entry for each id of the request, in the same order. An unknown wearer has no names.
-	Names []*WearerNames
-}
-
-func (b0 GetNamesResponse_builder) Build() *GetNamesResponse {
-	m0 := &GetNamesResponse{}
-	b, x := &b0, m0
-	_, _ = b, x
-	x.xxx_hidden_Names = &b.Names
-	return m0
-}
-
-// WearerNames holds the names by which the caller may know a wearer.
-type WearerNames struct {
-	state                     protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Wearer         string                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
-	xxx_hidden_PublicName     string                 `protobuf:"bytes,2,opt,name=public_name,json=publicName,proto3"`
-	xxx_hidden_InvitationName string                 `protobuf:"bytes,3,opt,name=invitation_name,json=invitationName,proto3"`
-	xxx_hidden_Erased         bool                   `protobuf:"varint,4,opt,name=erased,proto3"`
-	unknownFields             protoimpl.UnknownFields
-	sizeCache                 protoimpl.SizeCache
-}
-
-func (x *WearerNames) Reset() {
-	*x = WearerNames{}
-	mi := &file_pinfold_gateway_v1_desk_proto_msgTypes[2]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *WearerNames) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*WearerNames) ProtoMessage() {}
-
-func (x *WearerNames) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_desk_proto_msgTypes[2]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-func (x *WearerNames) GetWearer() string {
-	if x != nil {
-		return x.xxx_hidden_Wearer
-	}
-	return ""
-}
-
-func (x *WearerNames) GetPublicName() string {
-	if x != nil {
-		return x.xxx_hidden_PublicName
-	}
-	return ""
-}
-
-func (x *WearerNames) GetInvitationName() string {
-	if x != nil {
-		return x.xxx_hidden_InvitationName
-	}
-	return ""
-}
-
-func (x *WearerNames) GetErased() bool {
-	if x != nil {
-		return x.xxx_hidden_Erased
-	}
-	return false
-}
-
-func (x *WearerNames) SetWearer(v string) {
-	x.xxx_hidden_Wearer = v
-}
-
-func (x *WearerNames) SetPublicName(v string) {
-	x.xxx_hidden_PublicName = v
-}
-
-func (x *WearerNames) SetInvitationName(v string) {
-	x.xxx_hidden_InvitationName = v
-}
-
-func (x *WearerNames) SetErased(v bool) {
-	x.xxx_hidden_Erased = v
-}
-
-type WearerNames_builder struct {
-	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
-
-	// The wearer's id.
-	Wearer string
-	// The name that the wearer shows to everyone or on the wall, or would show without a restriction.
-	PublicName string
-	// The name on the wearer's invitation.
-	InvitationName string
-	// Whether the account was erased. It then has no names.
-	Erased bool
-}
-
-func (b0 WearerNames_builder) Build() *WearerNames {
-	m0 := &WearerNames{}
-	b, x := &b0, m0
-	_, _ = b, x
-	x.xxx_hidden_Wearer = b.Wearer
-	x.xxx_hidden_PublicName = b.PublicName
-	x.xxx_hidden_InvitationName = b.InvitationName
-	x.xxx_hidden_Erased = b.Erased
-	return m0
-}
-
 type ListRevokedCodesRequest struct {
 	state            protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Token string                 `protobuf:"bytes,1,opt,name=token,proto3"`
@@ -304,7 +82,7 @@ type ListRevokedCodesRequest struct {
 
 func (x *ListRevokedCodesRequest) Reset() {
 	*x = ListRevokedCodesRequest{}
-	mi := &file_pinfold_gateway_v1_desk_proto_msgTypes[3]
+	mi := &file_pinfold_gateway_v1_desk_proto_msgTypes[0]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -316,7 +94,7 @@ func (x *ListRevokedCodesRequest) String() string {
 func (*ListRevokedCodesRequest) ProtoMessage() {}
 
 func (x *ListRevokedCodesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_desk_proto_msgTypes[3]
+	mi := &file_pinfold_gateway_v1_desk_proto_msgTypes[0]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -385,7 +163,7 @@ type ListRevokedCodesResponse struct {
 
 func (x *ListRevokedCodesResponse) Reset() {
 	*x = ListRevokedCodesResponse{}
-	mi := &file_pinfold_gateway_v1_desk_proto_msgTypes[4]
+	mi := &file_pinfold_gateway_v1_desk_proto_msgTypes[1]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -397,7 +175,7 @@ func (x *ListRevokedCodesResponse) String() string {
 func (*ListRevokedCodesResponse) ProtoMessage() {}
 
 func (x *ListRevokedCodesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_desk_proto_msgTypes[4]
+	mi := &file_pinfold_gateway_v1_desk_proto_msgTypes[1]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -582,7 +360,7 @@ type IssuedCode struct {
 
 func (x *IssuedCode) Reset() {
 	*x = IssuedCode{}
-	mi := &file_pinfold_gateway_v1_desk_proto_msgTypes[5]
+	mi := &file_pinfold_gateway_v1_desk_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -594,7 +372,7 @@ func (x *IssuedCode) String() string {
 func (*IssuedCode) ProtoMessage() {}
 
 func (x *IssuedCode) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_desk_proto_msgTypes[5]
+	mi := &file_pinfold_gateway_v1_desk_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -747,17 +525,7 @@ var File_pinfold_gateway_v1_desk_proto protoreflect.FileDescriptor
 
 const file_pinfold_gateway_v1_desk_proto_rawDesc = "" +
 	"\n" +
-	"\x1dpinfold/gateway/v1/desk.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\"+\n" +
-	"\x0fGetNamesRequest\x12\x18\n" +
-	"\awearers\x18\x01 \x03(\tR\awearers\"I\n" +
-	"\x10GetNamesResponse\x125\n" +
-	"\x05names\x18\x01 \x03(\v2\x1f.pinfold.gateway.v1.WearerNamesR\x05names\"\x87\x01\n" +
-	"\vWearerNames\x12\x16\n" +
-	"\x06wearer\x18\x01 \x01(\tR\x06wearer\x12\x1f\n" +
-	"\vpublic_name\x18\x02 \x01(\tR\n" +
-	"publicName\x12'\n" +
-	"\x0finvitation_name\x18\x03 \x01(\tR\x0einvitationName\x12\x16\n" +
-	"\x06erased\x18\x04 \x01(\bR\x06erased\"C\n" +
+	"\x1dpinfold/gateway/v1/desk.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\"C\n" +
 	"\x17ListRevokedCodesRequest\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\tR\x05token\x12\x12\n" +
 	"\x04desk\x18\x02 \x01(\tR\x04desk\"\x81\x03\n" +
@@ -793,36 +561,29 @@ const file_pinfold_gateway_v1_desk_proto_rawDesc = "" +
 	"\x17ISSUED_KIND_UNSPECIFIED\x10\x00\x12\x18\n" +
 	"\x14ISSUED_KIND_RECOVERY\x10\x01\x12\x1a\n" +
 	"\x16ISSUED_KIND_INVITATION\x10\x02\x12\x14\n" +
-	"\x10ISSUED_KIND_JOIN\x10\x032\xe2\x01\n" +
+	"\x10ISSUED_KIND_JOIN\x10\x032\x83\x01\n" +
 	"\vDeskService\x12t\n" +
-	"\x10ListRevokedCodes\x12+.pinfold.gateway.v1.ListRevokedCodesRequest\x1a,.pinfold.gateway.v1.ListRevokedCodesResponse\"\x05\xa2\x94%\x01\x06\x12]\n" +
-	"\bGetNames\x12#.pinfold.gateway.v1.GetNamesRequest\x1a$.pinfold.gateway.v1.GetNamesResponse\"\x06\xa2\x94%\x02\x06\aB,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
+	"\x10ListRevokedCodes\x12+.pinfold.gateway.v1.ListRevokedCodesRequest\x1a,.pinfold.gateway.v1.ListRevokedCodesResponse\"\x05\xa2\x94%\x01\x06B,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
 
 var file_pinfold_gateway_v1_desk_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_pinfold_gateway_v1_desk_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
+var file_pinfold_gateway_v1_desk_proto_msgTypes = make([]protoimpl.MessageInfo, 3)
 var file_pinfold_gateway_v1_desk_proto_goTypes = []any{
 	(IssuedKind)(0),                  // 0: pinfold.gateway.v1.IssuedKind
-	(*GetNamesRequest)(nil),          // 1: pinfold.gateway.v1.GetNamesRequest
-	(*GetNamesResponse)(nil),         // 2: pinfold.gateway.v1.GetNamesResponse
-	(*WearerNames)(nil),              // 3: pinfold.gateway.v1.WearerNames
-	(*ListRevokedCodesRequest)(nil),  // 4: pinfold.gateway.v1.ListRevokedCodesRequest
-	(*ListRevokedCodesResponse)(nil), // 5: pinfold.gateway.v1.ListRevokedCodesResponse
-	(*IssuedCode)(nil),               // 6: pinfold.gateway.v1.IssuedCode
+	(*ListRevokedCodesRequest)(nil),  // 1: pinfold.gateway.v1.ListRevokedCodesRequest
+	(*ListRevokedCodesResponse)(nil), // 2: pinfold.gateway.v1.ListRevokedCodesResponse
+	(*IssuedCode)(nil),               // 3: pinfold.gateway.v1.IssuedCode
 }
 var file_pinfold_gateway_v1_desk_proto_depIdxs = []int32{
-	3, // 0: pinfold.gateway.v1.GetNamesResponse.names:type_name -> pinfold.gateway.v1.WearerNames
-	6, // 1: pinfold.gateway.v1.ListRevokedCodesResponse.used:type_name -> pinfold.gateway.v1.IssuedCode
-	6, // 2: pinfold.gateway.v1.ListRevokedCodesResponse.voided:type_name -> pinfold.gateway.v1.IssuedCode
-	0, // 3: pinfold.gateway.v1.IssuedCode.kind:type_name -> pinfold.gateway.v1.IssuedKind
-	4, // 4: pinfold.gateway.v1.DeskService.ListRevokedCodes:input_type -> pinfold.gateway.v1.ListRevokedCodesRequest
-	1, // 5: pinfold.gateway.v1.DeskService.GetNames:input_type -> pinfold.gateway.v1.GetNamesRequest
-	5, // 6: pinfold.gateway.v1.DeskService.ListRevokedCodes:output_type -> pinfold.gateway.v1.ListRevokedCodesResponse
-	2, // 7: pinfold.gateway.v1.DeskService.GetNames:output_type -> pinfold.gateway.v1.GetNamesResponse
-	6, // [6:8] is the sub-list for method output_type
-	4, // [4:6] is the sub-list for method input_type
-	4, // [4:4] is the sub-list for extension type_name
-	4, // [4:4] is the sub-list for extension extendee
-	0, // [0:4] is the sub-list for field type_name
+	3, // 0: pinfold.gateway.v1.ListRevokedCodesResponse.used:type_name -> pinfold.gateway.v1.IssuedCode
+	3, // 1: pinfold.gateway.v1.ListRevokedCodesResponse.voided:type_name -> pinfold.gateway.v1.IssuedCode
+	0, // 2: pinfold.gateway.v1.IssuedCode.kind:type_name -> pinfold.gateway.v1.IssuedKind
+	1, // 3: pinfold.gateway.v1.DeskService.ListRevokedCodes:input_type -> pinfold.gateway.v1.ListRevokedCodesRequest
+	2, // 4: pinfold.gateway.v1.DeskService.ListRevokedCodes:output_type -> pinfold.gateway.v1.ListRevokedCodesResponse
+	4, // [4:5] is the sub-list for method output_type
+	3, // [3:4] is the sub-list for method input_type
+	3, // [3:3] is the sub-list for extension type_name
+	3, // [3:3] is the sub-list for extension extendee
+	0, // [0:3] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_desk_proto_init() }
@@ -836,7 +597,7 @@ func file_pinfold_gateway_v1_desk_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_gateway_v1_desk_proto_rawDesc), len(file_pinfold_gateway_v1_desk_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   6,
+			NumMessages:   3,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -20,21 +20,17 @@ const _ = grpc.SupportPackageIsVersion9
 
 const (
 	DeskService_ListRevokedCodes_FullMethodName = "/pinfold.gateway.v1.DeskService/ListRevokedCodes"
-	DeskService_GetNames_FullMethodName         = "/pinfold.gateway.v1.DeskService/GetNames"
 )
 
 // DeskServiceClient is the client API for DeskService service.
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// DeskService names wearers for the staff, and reports what help desks have issued.
+// DeskService reports what help desks have issued.
 type DeskServiceClient interface {
 	// ListRevokedCodes lists the one-time codes of a desk, token or staff member that was revoked. It never returns a
 	// code's text.
 	ListRevokedCodes(ctx context.Context, in *ListRevokedCodesRequest, opts ...grpc.CallOption) (*ListRevokedCodesResponse, error)
-	// GetNames returns the names of several wearers. Without the role `support`, it returns only the names that the wall
-	// shows.
-	GetNames(ctx context.Context, in *GetNamesRequest, opts ...grpc.CallOption) (*GetNamesResponse, error)
 }
 
 type deskServiceClient struct {
@@ -55,28 +51,15 @@ func (c *deskServiceClient) ListRevokedCodes(ctx context.Context, in *ListRevoke
 	return out, nil
 }
 
-func (c *deskServiceClient) GetNames(ctx context.Context, in *GetNamesRequest, opts ...grpc.CallOption) (*GetNamesResponse, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(GetNamesResponse)
-	err := c.cc.Invoke(ctx, DeskService_GetNames_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
 // DeskServiceServer is the server API for DeskService service.
 // All implementations must embed UnimplementedDeskServiceServer
 // for forward compatibility.
 //
-// DeskService names wearers for the staff, and reports what help desks have issued.
+// DeskService reports what help desks have issued.
 type DeskServiceServer interface {
 	// ListRevokedCodes lists the one-time codes of a desk, token or staff member that was revoked. It never returns a
 	// code's text.
 	ListRevokedCodes(context.Context, *ListRevokedCodesRequest) (*ListRevokedCodesResponse, error)
-	// GetNames returns the names of several wearers. Without the role `support`, it returns only the names that the wall
-	// shows.
-	GetNames(context.Context, *GetNamesRequest) (*GetNamesResponse, error)
 	mustEmbedUnimplementedDeskServiceServer()
 }
 
@@ -89,9 +72,6 @@ type UnimplementedDeskServiceServer struct{}
 
 func (UnimplementedDeskServiceServer) ListRevokedCodes(context.Context, *ListRevokedCodesRequest) (*ListRevokedCodesResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ListRevokedCodes not implemented")
-}
-func (UnimplementedDeskServiceServer) GetNames(context.Context, *GetNamesRequest) (*GetNamesResponse, error) {
-	return nil, status.Error(codes.Unimplemented, "method GetNames not implemented")
 }
 func (UnimplementedDeskServiceServer) mustEmbedUnimplementedDeskServiceServer() {}
 func (UnimplementedDeskServiceServer) testEmbeddedByValue()                     {}
@@ -132,24 +112,6 @@ func _DeskService_ListRevokedCodes_Handler(srv interface{}, ctx context.Context,
 	return interceptor(ctx, in, info, handler)
 }
 
-func _DeskService_GetNames_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(GetNamesRequest)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(DeskServiceServer).GetNames(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: DeskService_GetNames_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(DeskServiceServer).GetNames(ctx, req.(*GetNamesRequest))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
 // DeskService_ServiceDesc is the grpc.ServiceDesc for DeskService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -160,10 +122,6 @@ var DeskService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "ListRevokedCodes",
 			Handler:    _DeskService_ListRevokedCodes_Handler,
-		},
-		{
-			MethodName: "GetNames",
-			Handler:    _DeskService_GetNames_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},

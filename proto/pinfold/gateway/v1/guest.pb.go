@@ -1455,214 +1455,6 @@ func (b0 LatestImport_builder) Build() *LatestImport {
 	return m0
 }
 
-type UndoImportRequest struct {
-	state                protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_StartedMs int64                  `protobuf:"varint,1,opt,name=started_ms,json=startedMs,proto3"`
-	xxx_hidden_DryRun    bool                   `protobuf:"varint,2,opt,name=dry_run,json=dryRun,proto3"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
-}
-
-func (x *UndoImportRequest) Reset() {
-	*x = UndoImportRequest{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[9]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *UndoImportRequest) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*UndoImportRequest) ProtoMessage() {}
-
-func (x *UndoImportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[9]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-func (x *UndoImportRequest) GetStartedMs() int64 {
-	if x != nil {
-		return x.xxx_hidden_StartedMs
-	}
-	return 0
-}
-
-func (x *UndoImportRequest) GetDryRun() bool {
-	if x != nil {
-		return x.xxx_hidden_DryRun
-	}
-	return false
-}
-
-func (x *UndoImportRequest) SetStartedMs(v int64) {
-	x.xxx_hidden_StartedMs = v
-}
-
-func (x *UndoImportRequest) SetDryRun(v bool) {
-	x.xxx_hidden_DryRun = v
-}
-
-type UndoImportRequest_builder struct {
-	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
-
-	// The `started_ms` of the latest import.
-	StartedMs int64
-	// Return the numbers, and change nothing.
-	DryRun bool
-}
-
-func (b0 UndoImportRequest_builder) Build() *UndoImportRequest {
-	m0 := &UndoImportRequest{}
-	b, x := &b0, m0
-	_, _ = b, x
-	x.xxx_hidden_StartedMs = b.StartedMs
-	x.xxx_hidden_DryRun = b.DryRun
-	return m0
-}
-
-// UndoImportResponse counts the guests that the import created or changed, and that no earlier call has dealt with.
-type UndoImportResponse struct {
-	state               protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Deleted  uint32                 `protobuf:"varint,1,opt,name=deleted,proto3"`
-	xxx_hidden_Mailed   uint32                 `protobuf:"varint,2,opt,name=mailed,proto3"`
-	xxx_hidden_Restored uint32                 `protobuf:"varint,3,opt,name=restored,proto3"`
-	xxx_hidden_NewLinks uint32                 `protobuf:"varint,4,opt,name=new_links,json=newLinks,proto3"`
-	xxx_hidden_Joined   uint32                 `protobuf:"varint,5,opt,name=joined,proto3"`
-	xxx_hidden_Kept     uint32                 `protobuf:"varint,6,opt,name=kept,proto3"`
-	unknownFields       protoimpl.UnknownFields
-	sizeCache           protoimpl.SizeCache
-}
-
-func (x *UndoImportResponse) Reset() {
-	*x = UndoImportResponse{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[10]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *UndoImportResponse) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*UndoImportResponse) ProtoMessage() {}
-
-func (x *UndoImportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[10]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-func (x *UndoImportResponse) GetDeleted() uint32 {
-	if x != nil {
-		return x.xxx_hidden_Deleted
-	}
-	return 0
-}
-
-func (x *UndoImportResponse) GetMailed() uint32 {
-	if x != nil {
-		return x.xxx_hidden_Mailed
-	}
-	return 0
-}
-
-func (x *UndoImportResponse) GetRestored() uint32 {
-	if x != nil {
-		return x.xxx_hidden_Restored
-	}
-	return 0
-}
-
-func (x *UndoImportResponse) GetNewLinks() uint32 {
-	if x != nil {
-		return x.xxx_hidden_NewLinks
-	}
-	return 0
-}
-
-func (x *UndoImportResponse) GetJoined() uint32 {
-	if x != nil {
-		return x.xxx_hidden_Joined
-	}
-	return 0
-}
-
-func (x *UndoImportResponse) GetKept() uint32 {
-	if x != nil {
-		return x.xxx_hidden_Kept
-	}
-	return 0
-}
-
-func (x *UndoImportResponse) SetDeleted(v uint32) {
-	x.xxx_hidden_Deleted = v
-}
-
-func (x *UndoImportResponse) SetMailed(v uint32) {
-	x.xxx_hidden_Mailed = v
-}
-
-func (x *UndoImportResponse) SetRestored(v uint32) {
-	x.xxx_hidden_Restored = v
-}
-
-func (x *UndoImportResponse) SetNewLinks(v uint32) {
-	x.xxx_hidden_NewLinks = v
-}
-
-func (x *UndoImportResponse) SetJoined(v uint32) {
-	x.xxx_hidden_Joined = v
-}
-
-func (x *UndoImportResponse) SetKept(v uint32) {
-	x.xxx_hidden_Kept = v
-}
-
-type UndoImportResponse_builder struct {
-	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
-
-	// The new guests who are deleted.
-	Deleted uint32
-	// Those of `deleted` whose link may have been mailed.
-	Mailed uint32
-	// The earlier guests who get back their details, state and place on the list.
-	Restored uint32
-	// Those of `restored` who need to be sent a new link, because the import replaced theirs or it was mailed to the
-	// imported address.
-	NewLinks uint32
-	// The guests who stay as they are, because they have joined.
-	Joined uint32
-	// The new guests who stay, because staff have edited them or reissued their link, or another list has them.
-	Kept uint32
-}
-
-func (b0 UndoImportResponse_builder) Build() *UndoImportResponse {
-	m0 := &UndoImportResponse{}
-	b, x := &b0, m0
-	_, _ = b, x
-	x.xxx_hidden_Deleted = b.Deleted
-	x.xxx_hidden_Mailed = b.Mailed
-	x.xxx_hidden_Restored = b.Restored
-	x.xxx_hidden_NewLinks = b.NewLinks
-	x.xxx_hidden_Joined = b.Joined
-	x.xxx_hidden_Kept = b.Kept
-	return m0
-}
-
 type DeleteGuestListRequest struct {
 	state           protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Name string                 `protobuf:"bytes,1,opt,name=name,proto3"`
@@ -1672,7 +1464,7 @@ type DeleteGuestListRequest struct {
 
 func (x *DeleteGuestListRequest) Reset() {
 	*x = DeleteGuestListRequest{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[11]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1684,7 +1476,7 @@ func (x *DeleteGuestListRequest) String() string {
 func (*DeleteGuestListRequest) ProtoMessage() {}
 
 func (x *DeleteGuestListRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[11]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1729,7 +1521,7 @@ type DeleteGuestListResponse struct {
 
 func (x *DeleteGuestListResponse) Reset() {
 	*x = DeleteGuestListResponse{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[12]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1741,7 +1533,7 @@ func (x *DeleteGuestListResponse) String() string {
 func (*DeleteGuestListResponse) ProtoMessage() {}
 
 func (x *DeleteGuestListResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[12]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1778,7 +1570,7 @@ type ImportOptions struct {
 
 func (x *ImportOptions) Reset() {
 	*x = ImportOptions{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[13]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1790,7 +1582,7 @@ func (x *ImportOptions) String() string {
 func (*ImportOptions) ProtoMessage() {}
 
 func (x *ImportOptions) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[13]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1906,7 +1698,7 @@ type ImportGuestsRequest struct {
 
 func (x *ImportGuestsRequest) Reset() {
 	*x = ImportGuestsRequest{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[14]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1918,7 +1710,7 @@ func (x *ImportGuestsRequest) String() string {
 func (*ImportGuestsRequest) ProtoMessage() {}
 
 func (x *ImportGuestsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[14]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2019,7 +1811,7 @@ type ImportGuestsResponse struct {
 
 func (x *ImportGuestsResponse) Reset() {
 	*x = ImportGuestsResponse{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[15]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2031,7 +1823,7 @@ func (x *ImportGuestsResponse) String() string {
 func (*ImportGuestsResponse) ProtoMessage() {}
 
 func (x *ImportGuestsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[15]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2305,7 +2097,7 @@ type ImportGroup struct {
 
 func (x *ImportGroup) Reset() {
 	*x = ImportGroup{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[16]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2317,7 +2109,7 @@ func (x *ImportGroup) String() string {
 func (*ImportGroup) ProtoMessage() {}
 
 func (x *ImportGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[16]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2402,7 +2194,7 @@ type ImportedPerson struct {
 
 func (x *ImportedPerson) Reset() {
 	*x = ImportedPerson{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[17]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2414,7 +2206,7 @@ func (x *ImportedPerson) String() string {
 func (*ImportedPerson) ProtoMessage() {}
 
 func (x *ImportedPerson) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[17]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2569,7 +2361,7 @@ type AddGuestRequest struct {
 
 func (x *AddGuestRequest) Reset() {
 	*x = AddGuestRequest{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[18]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2581,7 +2373,7 @@ func (x *AddGuestRequest) String() string {
 func (*AddGuestRequest) ProtoMessage() {}
 
 func (x *AddGuestRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[18]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2638,7 +2430,7 @@ type AddGuestResponse struct {
 
 func (x *AddGuestResponse) Reset() {
 	*x = AddGuestResponse{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[19]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2650,7 +2442,7 @@ func (x *AddGuestResponse) String() string {
 func (*AddGuestResponse) ProtoMessage() {}
 
 func (x *AddGuestResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[19]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2710,7 +2502,7 @@ type EditGuestRequest struct {
 
 func (x *EditGuestRequest) Reset() {
 	*x = EditGuestRequest{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[20]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2722,7 +2514,7 @@ func (x *EditGuestRequest) String() string {
 func (*EditGuestRequest) ProtoMessage() {}
 
 func (x *EditGuestRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[20]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2832,7 +2624,7 @@ type EditGuestResponse struct {
 
 func (x *EditGuestResponse) Reset() {
 	*x = EditGuestResponse{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[21]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2844,7 +2636,7 @@ func (x *EditGuestResponse) String() string {
 func (*EditGuestResponse) ProtoMessage() {}
 
 func (x *EditGuestResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[21]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2892,137 +2684,6 @@ func (b0 EditGuestResponse_builder) Build() *EditGuestResponse {
 	return m0
 }
 
-type CorrectNameRequest struct {
-	state           protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Id   string                 `protobuf:"bytes,1,opt,name=id,proto3"`
-	xxx_hidden_Name string                 `protobuf:"bytes,2,opt,name=name,proto3"`
-	xxx_hidden_Was  string                 `protobuf:"bytes,3,opt,name=was,proto3"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
-}
-
-func (x *CorrectNameRequest) Reset() {
-	*x = CorrectNameRequest{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[22]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *CorrectNameRequest) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*CorrectNameRequest) ProtoMessage() {}
-
-func (x *CorrectNameRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[22]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-func (x *CorrectNameRequest) GetId() string {
-	if x != nil {
-		return x.xxx_hidden_Id
-	}
-	return ""
-}
-
-func (x *CorrectNameRequest) GetName() string {
-	if x != nil {
-		return x.xxx_hidden_Name
-	}
-	return ""
-}
-
-func (x *CorrectNameRequest) GetWas() string {
-	if x != nil {
-		return x.xxx_hidden_Was
-	}
-	return ""
-}
-
-func (x *CorrectNameRequest) SetId(v string) {
-	x.xxx_hidden_Id = v
-}
-
-func (x *CorrectNameRequest) SetName(v string) {
-	x.xxx_hidden_Name = v
-}
-
-func (x *CorrectNameRequest) SetWas(v string) {
-	x.xxx_hidden_Was = v
-}
-
-type CorrectNameRequest_builder struct {
-	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
-
-	// The invitation's id.
-	Id string
-	// The new name, of 1 to 256 bytes.
-	Name string
-	// The name that the caller has read. If the guest now has another, the call fails with `STALE`.
-	Was string
-}
-
-func (b0 CorrectNameRequest_builder) Build() *CorrectNameRequest {
-	m0 := &CorrectNameRequest{}
-	b, x := &b0, m0
-	_, _ = b, x
-	x.xxx_hidden_Id = b.Id
-	x.xxx_hidden_Name = b.Name
-	x.xxx_hidden_Was = b.Was
-	return m0
-}
-
-type CorrectNameResponse struct {
-	state         protoimpl.MessageState `protogen:"opaque.v1"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *CorrectNameResponse) Reset() {
-	*x = CorrectNameResponse{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[23]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *CorrectNameResponse) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*CorrectNameResponse) ProtoMessage() {}
-
-func (x *CorrectNameResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[23]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-type CorrectNameResponse_builder struct {
-	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
-
-}
-
-func (b0 CorrectNameResponse_builder) Build() *CorrectNameResponse {
-	m0 := &CorrectNameResponse{}
-	b, x := &b0, m0
-	_, _ = b, x
-	return m0
-}
-
 type ChangeGuestsRequest struct {
 	state                protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Selection *GuestSelection        `protobuf:"bytes,1,opt,name=selection,proto3"`
@@ -3033,7 +2694,7 @@ type ChangeGuestsRequest struct {
 
 func (x *ChangeGuestsRequest) Reset() {
 	*x = ChangeGuestsRequest{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[24]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3045,7 +2706,7 @@ func (x *ChangeGuestsRequest) String() string {
 func (*ChangeGuestsRequest) ProtoMessage() {}
 
 func (x *ChangeGuestsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[24]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3116,7 +2777,7 @@ type ChangeGuestsResponse struct {
 
 func (x *ChangeGuestsResponse) Reset() {
 	*x = ChangeGuestsResponse{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[25]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3128,7 +2789,7 @@ func (x *ChangeGuestsResponse) String() string {
 func (*ChangeGuestsResponse) ProtoMessage() {}
 
 func (x *ChangeGuestsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[25]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3165,193 +2826,6 @@ func (b0 ChangeGuestsResponse_builder) Build() *ChangeGuestsResponse {
 	return m0
 }
 
-type DeleteGuestsRequest struct {
-	state                protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Selection *GuestSelection        `protobuf:"bytes,1,opt,name=selection,proto3"`
-	xxx_hidden_DryRun    bool                   `protobuf:"varint,2,opt,name=dry_run,json=dryRun,proto3"`
-	xxx_hidden_AtMost    uint32                 `protobuf:"varint,3,opt,name=at_most,json=atMost,proto3"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
-}
-
-func (x *DeleteGuestsRequest) Reset() {
-	*x = DeleteGuestsRequest{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[26]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *DeleteGuestsRequest) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*DeleteGuestsRequest) ProtoMessage() {}
-
-func (x *DeleteGuestsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[26]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-func (x *DeleteGuestsRequest) GetSelection() *GuestSelection {
-	if x != nil {
-		return x.xxx_hidden_Selection
-	}
-	return nil
-}
-
-func (x *DeleteGuestsRequest) GetDryRun() bool {
-	if x != nil {
-		return x.xxx_hidden_DryRun
-	}
-	return false
-}
-
-func (x *DeleteGuestsRequest) GetAtMost() uint32 {
-	if x != nil {
-		return x.xxx_hidden_AtMost
-	}
-	return 0
-}
-
-func (x *DeleteGuestsRequest) SetSelection(v *GuestSelection) {
-	x.xxx_hidden_Selection = v
-}
-
-func (x *DeleteGuestsRequest) SetDryRun(v bool) {
-	x.xxx_hidden_DryRun = v
-}
-
-func (x *DeleteGuestsRequest) SetAtMost(v uint32) {
-	x.xxx_hidden_AtMost = v
-}
-
-func (x *DeleteGuestsRequest) HasSelection() bool {
-	if x == nil {
-		return false
-	}
-	return x.xxx_hidden_Selection != nil
-}
-
-func (x *DeleteGuestsRequest) ClearSelection() {
-	x.xxx_hidden_Selection = nil
-}
-
-type DeleteGuestsRequest_builder struct {
-	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
-
-	// The guests. The field is required, so that a mistake cannot select everyone.
-	Selection *GuestSelection
-	// Return the numbers, and change nothing.
-	DryRun bool
-	// If this is not 0, the call fails with `STALE` instead of deleting more guests. Set it to a dry run's `deleted`.
-	AtMost uint32
-}
-
-func (b0 DeleteGuestsRequest_builder) Build() *DeleteGuestsRequest {
-	m0 := &DeleteGuestsRequest{}
-	b, x := &b0, m0
-	_, _ = b, x
-	x.xxx_hidden_Selection = b.Selection
-	x.xxx_hidden_DryRun = b.DryRun
-	x.xxx_hidden_AtMost = b.AtMost
-	return m0
-}
-
-type DeleteGuestsResponse struct {
-	state              protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Deleted uint32                 `protobuf:"varint,1,opt,name=deleted,proto3"`
-	xxx_hidden_Mailed  uint32                 `protobuf:"varint,2,opt,name=mailed,proto3"`
-	xxx_hidden_Joined  uint32                 `protobuf:"varint,3,opt,name=joined,proto3"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
-}
-
-func (x *DeleteGuestsResponse) Reset() {
-	*x = DeleteGuestsResponse{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[27]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *DeleteGuestsResponse) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*DeleteGuestsResponse) ProtoMessage() {}
-
-func (x *DeleteGuestsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[27]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-func (x *DeleteGuestsResponse) GetDeleted() uint32 {
-	if x != nil {
-		return x.xxx_hidden_Deleted
-	}
-	return 0
-}
-
-func (x *DeleteGuestsResponse) GetMailed() uint32 {
-	if x != nil {
-		return x.xxx_hidden_Mailed
-	}
-	return 0
-}
-
-func (x *DeleteGuestsResponse) GetJoined() uint32 {
-	if x != nil {
-		return x.xxx_hidden_Joined
-	}
-	return 0
-}
-
-func (x *DeleteGuestsResponse) SetDeleted(v uint32) {
-	x.xxx_hidden_Deleted = v
-}
-
-func (x *DeleteGuestsResponse) SetMailed(v uint32) {
-	x.xxx_hidden_Mailed = v
-}
-
-func (x *DeleteGuestsResponse) SetJoined(v uint32) {
-	x.xxx_hidden_Joined = v
-}
-
-type DeleteGuestsResponse_builder struct {
-	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
-
-	// The number of deleted guests.
-	Deleted uint32
-	// The number of deleted guests whose link may have been mailed.
-	Mailed uint32
-	// The number of selected guests who stay, because they have joined.
-	Joined uint32
-}
-
-func (b0 DeleteGuestsResponse_builder) Build() *DeleteGuestsResponse {
-	m0 := &DeleteGuestsResponse{}
-	b, x := &b0, m0
-	_, _ = b, x
-	x.xxx_hidden_Deleted = b.Deleted
-	x.xxx_hidden_Mailed = b.Mailed
-	x.xxx_hidden_Joined = b.Joined
-	return m0
-}
-
 type PrintGuestsRequest struct {
 	state                protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Selection *GuestSelection        `protobuf:"bytes,1,opt,name=selection,proto3"`
@@ -3367,7 +2841,7 @@ type PrintGuestsRequest struct {
 
 func (x *PrintGuestsRequest) Reset() {
 	*x = PrintGuestsRequest{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[28]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3379,7 +2853,7 @@ func (x *PrintGuestsRequest) String() string {
 func (*PrintGuestsRequest) ProtoMessage() {}
 
 func (x *PrintGuestsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[28]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3527,7 +3001,7 @@ type PrintGuestsResponse struct {
 
 func (x *PrintGuestsResponse) Reset() {
 	*x = PrintGuestsResponse{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[29]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3539,7 +3013,7 @@ func (x *PrintGuestsResponse) String() string {
 func (*PrintGuestsResponse) ProtoMessage() {}
 
 func (x *PrintGuestsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[29]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3717,18 +3191,7 @@ const file_pinfold_gateway_v1_guest_proto_rawDesc = "" +
 	"started_ms\x18\x01 \x01(\x03R\tstartedMs\x12\x12\n" +
 	"\x04list\x18\x02 \x01(\tR\x04list\x12\x18\n" +
 	"\aundoing\x18\x03 \x01(\bR\aundoing\x12#\n" +
-	"\rpartly_undone\x18\x04 \x01(\bR\fpartlyUndone\"K\n" +
-	"\x11UndoImportRequest\x12\x1d\n" +
-	"\n" +
-	"started_ms\x18\x01 \x01(\x03R\tstartedMs\x12\x17\n" +
-	"\adry_run\x18\x02 \x01(\bR\x06dryRun\"\xab\x01\n" +
-	"\x12UndoImportResponse\x12\x18\n" +
-	"\adeleted\x18\x01 \x01(\rR\adeleted\x12\x16\n" +
-	"\x06mailed\x18\x02 \x01(\rR\x06mailed\x12\x1a\n" +
-	"\brestored\x18\x03 \x01(\rR\brestored\x12\x1b\n" +
-	"\tnew_links\x18\x04 \x01(\rR\bnewLinks\x12\x16\n" +
-	"\x06joined\x18\x05 \x01(\rR\x06joined\x12\x12\n" +
-	"\x04kept\x18\x06 \x01(\rR\x04kept\",\n" +
+	"\rpartly_undone\x18\x04 \x01(\bR\fpartlyUndone\",\n" +
 	"\x16DeleteGuestListRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\"\x19\n" +
 	"\x17DeleteGuestListResponse\"\xaf\x01\n" +
@@ -3780,25 +3243,12 @@ const file_pinfold_gateway_v1_guest_proto_rawDesc = "" +
 	"\x03was\x18\x03 \x01(\v2\x1c.pinfold.gateway.v1.AttendeeR\x03was\x12\x1b\n" +
 	"\tkeep_link\x18\x04 \x01(\bR\bkeepLink\"D\n" +
 	"\x11EditGuestResponse\x12/\n" +
-	"\x05guest\x18\x01 \x01(\v2\x19.pinfold.gateway.v1.GuestR\x05guest\"J\n" +
-	"\x12CorrectNameRequest\x12\x0e\n" +
-	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
-	"\x04name\x18\x02 \x01(\tR\x04name\x12\x10\n" +
-	"\x03was\x18\x03 \x01(\tR\x03was\"\x15\n" +
-	"\x13CorrectNameResponse\"\x90\x01\n" +
+	"\x05guest\x18\x01 \x01(\v2\x19.pinfold.gateway.v1.GuestR\x05guest\"\x90\x01\n" +
 	"\x13ChangeGuestsRequest\x12@\n" +
 	"\tselection\x18\x01 \x01(\v2\".pinfold.gateway.v1.GuestSelectionR\tselection\x127\n" +
 	"\x06action\x18\x02 \x01(\x0e2\x1f.pinfold.gateway.v1.GuestActionR\x06action\"0\n" +
 	"\x14ChangeGuestsResponse\x12\x18\n" +
-	"\achanged\x18\x01 \x01(\rR\achanged\"\x89\x01\n" +
-	"\x13DeleteGuestsRequest\x12@\n" +
-	"\tselection\x18\x01 \x01(\v2\".pinfold.gateway.v1.GuestSelectionR\tselection\x12\x17\n" +
-	"\adry_run\x18\x02 \x01(\bR\x06dryRun\x12\x17\n" +
-	"\aat_most\x18\x03 \x01(\rR\x06atMost\"`\n" +
-	"\x14DeleteGuestsResponse\x12\x18\n" +
-	"\adeleted\x18\x01 \x01(\rR\adeleted\x12\x16\n" +
-	"\x06mailed\x18\x02 \x01(\rR\x06mailed\x12\x16\n" +
-	"\x06joined\x18\x03 \x01(\rR\x06joined\"\x8e\x02\n" +
+	"\achanged\x18\x01 \x01(\rR\achanged\"\x8e\x02\n" +
 	"\x12PrintGuestsRequest\x12@\n" +
 	"\tselection\x18\x01 \x01(\v2\".pinfold.gateway.v1.GuestSelectionR\tselection\x121\n" +
 	"\x04kind\x18\x02 \x01(\x0e2\x1d.pinfold.gateway.v1.PrintKindR\x04kind\x12\x14\n" +
@@ -3850,7 +3300,7 @@ const file_pinfold_gateway_v1_guest_proto_rawDesc = "" +
 	"\x11PRINT_KIND_BADGES\x10\x02\x12\x16\n" +
 	"\x12PRINT_KIND_BUTTONS\x10\x03\x12\x14\n" +
 	"\x10PRINT_KIND_TABLE\x10\x04\x12\x13\n" +
-	"\x0fPRINT_KIND_LIST\x10\x052\x88\t\n" +
+	"\x0fPRINT_KIND_LIST\x10\x052\xd3\x06\n" +
 	"\fGuestService\x12b\n" +
 	"\n" +
 	"ListGuests\x12%.pinfold.gateway.v1.ListGuestsRequest\x1a&.pinfold.gateway.v1.ListGuestsResponse\"\x05\xa2\x94%\x01\n" +
@@ -3860,24 +3310,18 @@ const file_pinfold_gateway_v1_guest_proto_rawDesc = "" +
 	"\x0fDeleteGuestList\x12*.pinfold.gateway.v1.DeleteGuestListRequest\x1a+.pinfold.gateway.v1.DeleteGuestListResponse\"\x05\xa2\x94%\x01\n" +
 	"\x12j\n" +
 	"\fImportGuests\x12'.pinfold.gateway.v1.ImportGuestsRequest\x1a(.pinfold.gateway.v1.ImportGuestsResponse\"\x05\xa2\x94%\x01\n" +
-	"(\x01\x12b\n" +
-	"\n" +
-	"UndoImport\x12%.pinfold.gateway.v1.UndoImportRequest\x1a&.pinfold.gateway.v1.UndoImportResponse\"\x05\xa2\x94%\x01\n" +
-	"\x12\\\n" +
+	"(\x01\x12\\\n" +
 	"\bAddGuest\x12#.pinfold.gateway.v1.AddGuestRequest\x1a$.pinfold.gateway.v1.AddGuestResponse\"\x05\xa2\x94%\x01\n" +
 	"\x12_\n" +
 	"\tEditGuest\x12$.pinfold.gateway.v1.EditGuestRequest\x1a%.pinfold.gateway.v1.EditGuestResponse\"\x05\xa2\x94%\x01\n" +
-	"\x12e\n" +
-	"\vCorrectName\x12&.pinfold.gateway.v1.CorrectNameRequest\x1a'.pinfold.gateway.v1.CorrectNameResponse\"\x05\xa2\x94%\x01\x06\x12h\n" +
-	"\fChangeGuests\x12'.pinfold.gateway.v1.ChangeGuestsRequest\x1a(.pinfold.gateway.v1.ChangeGuestsResponse\"\x05\xa2\x94%\x01\n" +
 	"\x12h\n" +
-	"\fDeleteGuests\x12'.pinfold.gateway.v1.DeleteGuestsRequest\x1a(.pinfold.gateway.v1.DeleteGuestsResponse\"\x05\xa2\x94%\x01\n" +
+	"\fChangeGuests\x12'.pinfold.gateway.v1.ChangeGuestsRequest\x1a(.pinfold.gateway.v1.ChangeGuestsResponse\"\x05\xa2\x94%\x01\n" +
 	"\x12g\n" +
 	"\vPrintGuests\x12&.pinfold.gateway.v1.PrintGuestsRequest\x1a'.pinfold.gateway.v1.PrintGuestsResponse\"\x05\xa2\x94%\x01\n" +
 	"0\x01B,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
 
 var file_pinfold_gateway_v1_guest_proto_enumTypes = make([]protoimpl.EnumInfo, 5)
-var file_pinfold_gateway_v1_guest_proto_msgTypes = make([]protoimpl.MessageInfo, 30)
+var file_pinfold_gateway_v1_guest_proto_msgTypes = make([]protoimpl.MessageInfo, 24)
 var file_pinfold_gateway_v1_guest_proto_goTypes = []any{
 	(GuestState)(0),                 // 0: pinfold.gateway.v1.GuestState
 	(MailState)(0),                  // 1: pinfold.gateway.v1.MailState
@@ -3893,37 +3337,31 @@ var file_pinfold_gateway_v1_guest_proto_goTypes = []any{
 	(*ListGuestListsRequest)(nil),   // 11: pinfold.gateway.v1.ListGuestListsRequest
 	(*ListGuestListsResponse)(nil),  // 12: pinfold.gateway.v1.ListGuestListsResponse
 	(*LatestImport)(nil),            // 13: pinfold.gateway.v1.LatestImport
-	(*UndoImportRequest)(nil),       // 14: pinfold.gateway.v1.UndoImportRequest
-	(*UndoImportResponse)(nil),      // 15: pinfold.gateway.v1.UndoImportResponse
-	(*DeleteGuestListRequest)(nil),  // 16: pinfold.gateway.v1.DeleteGuestListRequest
-	(*DeleteGuestListResponse)(nil), // 17: pinfold.gateway.v1.DeleteGuestListResponse
-	(*ImportOptions)(nil),           // 18: pinfold.gateway.v1.ImportOptions
-	(*ImportGuestsRequest)(nil),     // 19: pinfold.gateway.v1.ImportGuestsRequest
-	(*ImportGuestsResponse)(nil),    // 20: pinfold.gateway.v1.ImportGuestsResponse
-	(*ImportGroup)(nil),             // 21: pinfold.gateway.v1.ImportGroup
-	(*ImportedPerson)(nil),          // 22: pinfold.gateway.v1.ImportedPerson
-	(*AddGuestRequest)(nil),         // 23: pinfold.gateway.v1.AddGuestRequest
-	(*AddGuestResponse)(nil),        // 24: pinfold.gateway.v1.AddGuestResponse
-	(*EditGuestRequest)(nil),        // 25: pinfold.gateway.v1.EditGuestRequest
-	(*EditGuestResponse)(nil),       // 26: pinfold.gateway.v1.EditGuestResponse
-	(*CorrectNameRequest)(nil),      // 27: pinfold.gateway.v1.CorrectNameRequest
-	(*CorrectNameResponse)(nil),     // 28: pinfold.gateway.v1.CorrectNameResponse
-	(*ChangeGuestsRequest)(nil),     // 29: pinfold.gateway.v1.ChangeGuestsRequest
-	(*ChangeGuestsResponse)(nil),    // 30: pinfold.gateway.v1.ChangeGuestsResponse
-	(*DeleteGuestsRequest)(nil),     // 31: pinfold.gateway.v1.DeleteGuestsRequest
-	(*DeleteGuestsResponse)(nil),    // 32: pinfold.gateway.v1.DeleteGuestsResponse
-	(*PrintGuestsRequest)(nil),      // 33: pinfold.gateway.v1.PrintGuestsRequest
-	(*PrintGuestsResponse)(nil),     // 34: pinfold.gateway.v1.PrintGuestsResponse
-	(*Attendee)(nil),                // 35: pinfold.gateway.v1.Attendee
-	(*ListChoices)(nil),             // 36: pinfold.gateway.v1.ListChoices
-	(*Notice)(nil),                  // 37: pinfold.gateway.v1.Notice
-	(*UsedColumn)(nil),              // 38: pinfold.gateway.v1.UsedColumn
-	(*UnusedColumn)(nil),            // 39: pinfold.gateway.v1.UnusedColumn
-	(*SkippedRow)(nil),              // 40: pinfold.gateway.v1.SkippedRow
-	(*FileSample)(nil),              // 41: pinfold.gateway.v1.FileSample
+	(*DeleteGuestListRequest)(nil),  // 14: pinfold.gateway.v1.DeleteGuestListRequest
+	(*DeleteGuestListResponse)(nil), // 15: pinfold.gateway.v1.DeleteGuestListResponse
+	(*ImportOptions)(nil),           // 16: pinfold.gateway.v1.ImportOptions
+	(*ImportGuestsRequest)(nil),     // 17: pinfold.gateway.v1.ImportGuestsRequest
+	(*ImportGuestsResponse)(nil),    // 18: pinfold.gateway.v1.ImportGuestsResponse
+	(*ImportGroup)(nil),             // 19: pinfold.gateway.v1.ImportGroup
+	(*ImportedPerson)(nil),          // 20: pinfold.gateway.v1.ImportedPerson
+	(*AddGuestRequest)(nil),         // 21: pinfold.gateway.v1.AddGuestRequest
+	(*AddGuestResponse)(nil),        // 22: pinfold.gateway.v1.AddGuestResponse
+	(*EditGuestRequest)(nil),        // 23: pinfold.gateway.v1.EditGuestRequest
+	(*EditGuestResponse)(nil),       // 24: pinfold.gateway.v1.EditGuestResponse
+	(*ChangeGuestsRequest)(nil),     // 25: pinfold.gateway.v1.ChangeGuestsRequest
+	(*ChangeGuestsResponse)(nil),    // 26: pinfold.gateway.v1.ChangeGuestsResponse
+	(*PrintGuestsRequest)(nil),      // 27: pinfold.gateway.v1.PrintGuestsRequest
+	(*PrintGuestsResponse)(nil),     // 28: pinfold.gateway.v1.PrintGuestsResponse
+	(*Attendee)(nil),                // 29: pinfold.gateway.v1.Attendee
+	(*ListChoices)(nil),             // 30: pinfold.gateway.v1.ListChoices
+	(*Notice)(nil),                  // 31: pinfold.gateway.v1.Notice
+	(*UsedColumn)(nil),              // 32: pinfold.gateway.v1.UsedColumn
+	(*UnusedColumn)(nil),            // 33: pinfold.gateway.v1.UnusedColumn
+	(*SkippedRow)(nil),              // 34: pinfold.gateway.v1.SkippedRow
+	(*FileSample)(nil),              // 35: pinfold.gateway.v1.FileSample
 }
 var file_pinfold_gateway_v1_guest_proto_depIdxs = []int32{
-	35, // 0: pinfold.gateway.v1.Guest.attendee:type_name -> pinfold.gateway.v1.Attendee
+	29, // 0: pinfold.gateway.v1.Guest.attendee:type_name -> pinfold.gateway.v1.Attendee
 	0,  // 1: pinfold.gateway.v1.Guest.state:type_name -> pinfold.gateway.v1.GuestState
 	1,  // 2: pinfold.gateway.v1.Guest.mail:type_name -> pinfold.gateway.v1.MailState
 	2,  // 3: pinfold.gateway.v1.Guest.origin:type_name -> pinfold.gateway.v1.GuestOrigin
@@ -3934,61 +3372,54 @@ var file_pinfold_gateway_v1_guest_proto_depIdxs = []int32{
 	6,  // 8: pinfold.gateway.v1.ListGuestsRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
 	5,  // 9: pinfold.gateway.v1.ListGuestsResponse.guests:type_name -> pinfold.gateway.v1.Guest
 	7,  // 10: pinfold.gateway.v1.ListGuestsResponse.counts:type_name -> pinfold.gateway.v1.GuestCount
-	36, // 11: pinfold.gateway.v1.GuestList.choices:type_name -> pinfold.gateway.v1.ListChoices
+	30, // 11: pinfold.gateway.v1.GuestList.choices:type_name -> pinfold.gateway.v1.ListChoices
 	10, // 12: pinfold.gateway.v1.ListGuestListsResponse.lists:type_name -> pinfold.gateway.v1.GuestList
 	13, // 13: pinfold.gateway.v1.ListGuestListsResponse.latest_import:type_name -> pinfold.gateway.v1.LatestImport
-	36, // 14: pinfold.gateway.v1.ImportOptions.choices:type_name -> pinfold.gateway.v1.ListChoices
-	18, // 15: pinfold.gateway.v1.ImportGuestsRequest.options:type_name -> pinfold.gateway.v1.ImportOptions
-	37, // 16: pinfold.gateway.v1.ImportGuestsResponse.problem:type_name -> pinfold.gateway.v1.Notice
-	38, // 17: pinfold.gateway.v1.ImportGuestsResponse.columns:type_name -> pinfold.gateway.v1.UsedColumn
-	39, // 18: pinfold.gateway.v1.ImportGuestsResponse.unused_columns:type_name -> pinfold.gateway.v1.UnusedColumn
-	36, // 19: pinfold.gateway.v1.ImportGuestsResponse.choices:type_name -> pinfold.gateway.v1.ListChoices
-	40, // 20: pinfold.gateway.v1.ImportGuestsResponse.skipped_rows:type_name -> pinfold.gateway.v1.SkippedRow
-	37, // 21: pinfold.gateway.v1.ImportGuestsResponse.notices:type_name -> pinfold.gateway.v1.Notice
-	21, // 22: pinfold.gateway.v1.ImportGuestsResponse.groups:type_name -> pinfold.gateway.v1.ImportGroup
-	41, // 23: pinfold.gateway.v1.ImportGuestsResponse.sample:type_name -> pinfold.gateway.v1.FileSample
-	22, // 24: pinfold.gateway.v1.ImportGroup.people:type_name -> pinfold.gateway.v1.ImportedPerson
-	35, // 25: pinfold.gateway.v1.ImportedPerson.attendee:type_name -> pinfold.gateway.v1.Attendee
-	35, // 26: pinfold.gateway.v1.ImportedPerson.was:type_name -> pinfold.gateway.v1.Attendee
-	22, // 27: pinfold.gateway.v1.ImportedPerson.others:type_name -> pinfold.gateway.v1.ImportedPerson
-	35, // 28: pinfold.gateway.v1.AddGuestRequest.attendee:type_name -> pinfold.gateway.v1.Attendee
+	30, // 14: pinfold.gateway.v1.ImportOptions.choices:type_name -> pinfold.gateway.v1.ListChoices
+	16, // 15: pinfold.gateway.v1.ImportGuestsRequest.options:type_name -> pinfold.gateway.v1.ImportOptions
+	31, // 16: pinfold.gateway.v1.ImportGuestsResponse.problem:type_name -> pinfold.gateway.v1.Notice
+	32, // 17: pinfold.gateway.v1.ImportGuestsResponse.columns:type_name -> pinfold.gateway.v1.UsedColumn
+	33, // 18: pinfold.gateway.v1.ImportGuestsResponse.unused_columns:type_name -> pinfold.gateway.v1.UnusedColumn
+	30, // 19: pinfold.gateway.v1.ImportGuestsResponse.choices:type_name -> pinfold.gateway.v1.ListChoices
+	34, // 20: pinfold.gateway.v1.ImportGuestsResponse.skipped_rows:type_name -> pinfold.gateway.v1.SkippedRow
+	31, // 21: pinfold.gateway.v1.ImportGuestsResponse.notices:type_name -> pinfold.gateway.v1.Notice
+	19, // 22: pinfold.gateway.v1.ImportGuestsResponse.groups:type_name -> pinfold.gateway.v1.ImportGroup
+	35, // 23: pinfold.gateway.v1.ImportGuestsResponse.sample:type_name -> pinfold.gateway.v1.FileSample
+	20, // 24: pinfold.gateway.v1.ImportGroup.people:type_name -> pinfold.gateway.v1.ImportedPerson
+	29, // 25: pinfold.gateway.v1.ImportedPerson.attendee:type_name -> pinfold.gateway.v1.Attendee
+	29, // 26: pinfold.gateway.v1.ImportedPerson.was:type_name -> pinfold.gateway.v1.Attendee
+	20, // 27: pinfold.gateway.v1.ImportedPerson.others:type_name -> pinfold.gateway.v1.ImportedPerson
+	29, // 28: pinfold.gateway.v1.AddGuestRequest.attendee:type_name -> pinfold.gateway.v1.Attendee
 	5,  // 29: pinfold.gateway.v1.AddGuestResponse.guest:type_name -> pinfold.gateway.v1.Guest
-	35, // 30: pinfold.gateway.v1.EditGuestRequest.attendee:type_name -> pinfold.gateway.v1.Attendee
-	35, // 31: pinfold.gateway.v1.EditGuestRequest.was:type_name -> pinfold.gateway.v1.Attendee
+	29, // 30: pinfold.gateway.v1.EditGuestRequest.attendee:type_name -> pinfold.gateway.v1.Attendee
+	29, // 31: pinfold.gateway.v1.EditGuestRequest.was:type_name -> pinfold.gateway.v1.Attendee
 	5,  // 32: pinfold.gateway.v1.EditGuestResponse.guest:type_name -> pinfold.gateway.v1.Guest
 	6,  // 33: pinfold.gateway.v1.ChangeGuestsRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
 	3,  // 34: pinfold.gateway.v1.ChangeGuestsRequest.action:type_name -> pinfold.gateway.v1.GuestAction
-	6,  // 35: pinfold.gateway.v1.DeleteGuestsRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
-	6,  // 36: pinfold.gateway.v1.PrintGuestsRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
-	4,  // 37: pinfold.gateway.v1.PrintGuestsRequest.kind:type_name -> pinfold.gateway.v1.PrintKind
-	37, // 38: pinfold.gateway.v1.PrintGuestsResponse.notices:type_name -> pinfold.gateway.v1.Notice
-	8,  // 39: pinfold.gateway.v1.GuestService.ListGuests:input_type -> pinfold.gateway.v1.ListGuestsRequest
-	11, // 40: pinfold.gateway.v1.GuestService.ListGuestLists:input_type -> pinfold.gateway.v1.ListGuestListsRequest
-	16, // 41: pinfold.gateway.v1.GuestService.DeleteGuestList:input_type -> pinfold.gateway.v1.DeleteGuestListRequest
-	19, // 42: pinfold.gateway.v1.GuestService.ImportGuests:input_type -> pinfold.gateway.v1.ImportGuestsRequest
-	14, // 43: pinfold.gateway.v1.GuestService.UndoImport:input_type -> pinfold.gateway.v1.UndoImportRequest
-	23, // 44: pinfold.gateway.v1.GuestService.AddGuest:input_type -> pinfold.gateway.v1.AddGuestRequest
-	25, // 45: pinfold.gateway.v1.GuestService.EditGuest:input_type -> pinfold.gateway.v1.EditGuestRequest
-	27, // 46: pinfold.gateway.v1.GuestService.CorrectName:input_type -> pinfold.gateway.v1.CorrectNameRequest
-	29, // 47: pinfold.gateway.v1.GuestService.ChangeGuests:input_type -> pinfold.gateway.v1.ChangeGuestsRequest
-	31, // 48: pinfold.gateway.v1.GuestService.DeleteGuests:input_type -> pinfold.gateway.v1.DeleteGuestsRequest
-	33, // 49: pinfold.gateway.v1.GuestService.PrintGuests:input_type -> pinfold.gateway.v1.PrintGuestsRequest
-	9,  // 50: pinfold.gateway.v1.GuestService.ListGuests:output_type -> pinfold.gateway.v1.ListGuestsResponse
-	12, // 51: pinfold.gateway.v1.GuestService.ListGuestLists:output_type -> pinfold.gateway.v1.ListGuestListsResponse
-	17, // 52: pinfold.gateway.v1.GuestService.DeleteGuestList:output_type -> pinfold.gateway.v1.DeleteGuestListResponse
-	20, // 53: pinfold.gateway.v1.GuestService.ImportGuests:output_type -> pinfold.gateway.v1.ImportGuestsResponse
-	15, // 54: pinfold.gateway.v1.GuestService.UndoImport:output_type -> pinfold.gateway.v1.UndoImportResponse
-	24, // 55: pinfold.gateway.v1.GuestService.AddGuest:output_type -> pinfold.gateway.v1.AddGuestResponse
-	26, // 56: pinfold.gateway.v1.GuestService.EditGuest:output_type -> pinfold.gateway.v1.EditGuestResponse
-	28, // 57: pinfold.gateway.v1.GuestService.CorrectName:output_type -> pinfold.gateway.v1.CorrectNameResponse
-	30, // 58: pinfold.gateway.v1.GuestService.ChangeGuests:output_type -> pinfold.gateway.v1.ChangeGuestsResponse
-	32, // 59: pinfold.gateway.v1.GuestService.DeleteGuests:output_type -> pinfold.gateway.v1.DeleteGuestsResponse
-	34, // 60: pinfold.gateway.v1.GuestService.PrintGuests:output_type -> pinfold.gateway.v1.PrintGuestsResponse
-	50, // [50:61] is the sub-list for method output_type
-	39, // [39:50] is the sub-list for method input_type
-	39, // [39:39] is the sub-list for extension type_name
-	39, // [39:39] is the sub-list for extension extendee
-	0,  // [0:39] is the sub-list for field type_name
+	6,  // 35: pinfold.gateway.v1.PrintGuestsRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
+	4,  // 36: pinfold.gateway.v1.PrintGuestsRequest.kind:type_name -> pinfold.gateway.v1.PrintKind
+	31, // 37: pinfold.gateway.v1.PrintGuestsResponse.notices:type_name -> pinfold.gateway.v1.Notice
+	8,  // 38: pinfold.gateway.v1.GuestService.ListGuests:input_type -> pinfold.gateway.v1.ListGuestsRequest
+	11, // 39: pinfold.gateway.v1.GuestService.ListGuestLists:input_type -> pinfold.gateway.v1.ListGuestListsRequest
+	14, // 40: pinfold.gateway.v1.GuestService.DeleteGuestList:input_type -> pinfold.gateway.v1.DeleteGuestListRequest
+	17, // 41: pinfold.gateway.v1.GuestService.ImportGuests:input_type -> pinfold.gateway.v1.ImportGuestsRequest
+	21, // 42: pinfold.gateway.v1.GuestService.AddGuest:input_type -> pinfold.gateway.v1.AddGuestRequest
+	23, // 43: pinfold.gateway.v1.GuestService.EditGuest:input_type -> pinfold.gateway.v1.EditGuestRequest
+	25, // 44: pinfold.gateway.v1.GuestService.ChangeGuests:input_type -> pinfold.gateway.v1.ChangeGuestsRequest
+	27, // 45: pinfold.gateway.v1.GuestService.PrintGuests:input_type -> pinfold.gateway.v1.PrintGuestsRequest
+	9,  // 46: pinfold.gateway.v1.GuestService.ListGuests:output_type -> pinfold.gateway.v1.ListGuestsResponse
+	12, // 47: pinfold.gateway.v1.GuestService.ListGuestLists:output_type -> pinfold.gateway.v1.ListGuestListsResponse
+	15, // 48: pinfold.gateway.v1.GuestService.DeleteGuestList:output_type -> pinfold.gateway.v1.DeleteGuestListResponse
+	18, // 49: pinfold.gateway.v1.GuestService.ImportGuests:output_type -> pinfold.gateway.v1.ImportGuestsResponse
+	22, // 50: pinfold.gateway.v1.GuestService.AddGuest:output_type -> pinfold.gateway.v1.AddGuestResponse
+	24, // 51: pinfold.gateway.v1.GuestService.EditGuest:output_type -> pinfold.gateway.v1.EditGuestResponse
+	26, // 52: pinfold.gateway.v1.GuestService.ChangeGuests:output_type -> pinfold.gateway.v1.ChangeGuestsResponse
+	28, // 53: pinfold.gateway.v1.GuestService.PrintGuests:output_type -> pinfold.gateway.v1.PrintGuestsResponse
+	46, // [46:54] is the sub-list for method output_type
+	38, // [38:46] is the sub-list for method input_type
+	38, // [38:38] is the sub-list for extension type_name
+	38, // [38:38] is the sub-list for extension extendee
+	0,  // [0:38] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_guest_proto_init() }
@@ -4004,7 +3435,7 @@ func file_pinfold_gateway_v1_guest_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_gateway_v1_guest_proto_rawDesc), len(file_pinfold_gateway_v1_guest_proto_rawDesc)),
 			NumEnums:      5,
-			NumMessages:   30,
+			NumMessages:   24,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

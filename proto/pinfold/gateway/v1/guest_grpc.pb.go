@@ -23,12 +23,9 @@ const (
 	GuestService_ListGuestLists_FullMethodName  = "/pinfold.gateway.v1.GuestService/ListGuestLists"
 	GuestService_DeleteGuestList_FullMethodName = "/pinfold.gateway.v1.GuestService/DeleteGuestList"
 	GuestService_ImportGuests_FullMethodName    = "/pinfold.gateway.v1.GuestService/ImportGuests"
-	GuestService_UndoImport_FullMethodName      = "/pinfold.gateway.v1.GuestService/UndoImport"
 	GuestService_AddGuest_FullMethodName        = "/pinfold.gateway.v1.GuestService/AddGuest"
 	GuestService_EditGuest_FullMethodName       = "/pinfold.gateway.v1.GuestService/EditGuest"
-	GuestService_CorrectName_FullMethodName     = "/pinfold.gateway.v1.GuestService/CorrectName"
 	GuestService_ChangeGuests_FullMethodName    = "/pinfold.gateway.v1.GuestService/ChangeGuests"
-	GuestService_DeleteGuests_FullMethodName    = "/pinfold.gateway.v1.GuestService/DeleteGuests"
 	GuestService_PrintGuests_FullMethodName     = "/pinfold.gateway.v1.GuestService/PrintGuests"
 )
 
@@ -49,27 +46,15 @@ type GuestServiceClient interface {
 	// with the preview's token. Applying is idempotent, and continues if the client disconnects. After an error, repeat
 	// the call at any gateway. It fails with `STALE` if the guest list was imported into or edited after the preview.
 	ImportGuests(ctx context.Context, opts ...grpc.CallOption) (grpc.ClientStreamingClient[ImportGuestsRequest, ImportGuestsResponse], error)
-	// UndoImport undoes the latest call of `ImportGuests`. It deletes the guests that the import created, and restores
-	// what it changed. Guests who have joined and later edits stay. Replaced links stay stopped. The call is idempotent,
-	// and continues if the client disconnects. After an error, repeat it at any gateway. It fails with `STALE` if another
-	// import has begun since, or while this one is running.
-	UndoImport(ctx context.Context, in *UndoImportRequest, opts ...grpc.CallOption) (*UndoImportResponse, error)
 	// AddGuest invites one person, who is on no list. No sync cancels them until an import has recognised them and put
 	// them on its list. The call fails with `MALFORMED` if a guest has the same name and address.
 	AddGuest(ctx context.Context, in *AddGuestRequest, opts ...grpc.CallOption) (*AddGuestResponse, error)
 	// EditGuest replaces the details of a guest who has not joined. Imports keep an edited field until the file's value
 	// changes.
 	EditGuest(ctx context.Context, in *EditGuestRequest, opts ...grpc.CallOption) (*EditGuestResponse, error)
-	// CorrectName replaces the name on an invitation, also after the guest has joined. Badges, buttons and the help desk
-	// then use it, and imports keep it as they keep an edit. The guest's card, link and badge ids do not change.
-	CorrectName(ctx context.Context, in *CorrectNameRequest, opts ...grpc.CallOption) (*CorrectNameResponse, error)
 	// ChangeGuests applies an action to the selected guests. It skips those to whom the action does not apply, and
 	// everyone who has joined. It continues if the client disconnects.
 	ChangeGuests(ctx context.Context, in *ChangeGuestsRequest, opts ...grpc.CallOption) (*ChangeGuestsResponse, error)
-	// DeleteGuests erases the selected guests, except those who have joined. Their links and badges stop working for
-	// good. Unlike after a revocation, a later import can invite the same people again. The call is idempotent, and
-	// continues if the client disconnects.
-	DeleteGuests(ctx context.Context, in *DeleteGuestsRequest, opts ...grpc.CallOption) (*DeleteGuestsResponse, error)
 	// PrintGuests returns files for the selected guests. Slips and the table include only guests in the state
 	// `GUEST_STATE_READY`. Badges and buttons include everyone with a name whose ticket is neither cancelled nor
 	// withheld. Guests who never had a badge get one.
@@ -127,16 +112,6 @@ func (c *guestServiceClient) ImportGuests(ctx context.Context, opts ...grpc.Call
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type GuestService_ImportGuestsClient = grpc.ClientStreamingClient[ImportGuestsRequest, ImportGuestsResponse]
 
-func (c *guestServiceClient) UndoImport(ctx context.Context, in *UndoImportRequest, opts ...grpc.CallOption) (*UndoImportResponse, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(UndoImportResponse)
-	err := c.cc.Invoke(ctx, GuestService_UndoImport_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
 func (c *guestServiceClient) AddGuest(ctx context.Context, in *AddGuestRequest, opts ...grpc.CallOption) (*AddGuestResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(AddGuestResponse)
@@ -157,30 +132,10 @@ func (c *guestServiceClient) EditGuest(ctx context.Context, in *EditGuestRequest
 	return out, nil
 }
 
-func (c *guestServiceClient) CorrectName(ctx context.Context, in *CorrectNameRequest, opts ...grpc.CallOption) (*CorrectNameResponse, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(CorrectNameResponse)
-	err := c.cc.Invoke(ctx, GuestService_CorrectName_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
 func (c *guestServiceClient) ChangeGuests(ctx context.Context, in *ChangeGuestsRequest, opts ...grpc.CallOption) (*ChangeGuestsResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(ChangeGuestsResponse)
 	err := c.cc.Invoke(ctx, GuestService_ChangeGuests_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
-func (c *guestServiceClient) DeleteGuests(ctx context.Context, in *DeleteGuestsRequest, opts ...grpc.CallOption) (*DeleteGuestsResponse, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(DeleteGuestsResponse)
-	err := c.cc.Invoke(ctx, GuestService_DeleteGuests_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -223,27 +178,15 @@ type GuestServiceServer interface {
 	// with the preview's token. Applying is idempotent, and continues if the client disconnects. After an error, repeat
 	// the call at any gateway. It fails with `STALE` if the guest list was imported into or edited after the preview.
 	ImportGuests(grpc.ClientStreamingServer[ImportGuestsRequest, ImportGuestsResponse]) error
-	// UndoImport undoes the latest call of `ImportGuests`. It deletes the guests that the import created, and restores
-	// what it changed. Guests who have joined and later edits stay. Replaced links stay stopped. The call is idempotent,
-	// and continues if the client disconnects. After an error, repeat it at any gateway. It fails with `STALE` if another
-	// import has begun since, or while this one is running.
-	UndoImport(context.Context, *UndoImportRequest) (*UndoImportResponse, error)
 	// AddGuest invites one person, who is on no list. No sync cancels them until an import has recognised them and put
 	// them on its list. The call fails with `MALFORMED` if a guest has the same name and address.
 	AddGuest(context.Context, *AddGuestRequest) (*AddGuestResponse, error)
 	// EditGuest replaces the details of a guest who has not joined. Imports keep an edited field until the file's value
 	// changes.
 	EditGuest(context.Context, *EditGuestRequest) (*EditGuestResponse, error)
-	// CorrectName replaces the name on an invitation, also after the guest has joined. Badges, buttons and the help desk
-	// then use it, and imports keep it as they keep an edit. The guest's card, link and badge ids do not change.
-	CorrectName(context.Context, *CorrectNameRequest) (*CorrectNameResponse, error)
 	// ChangeGuests applies an action to the selected guests. It skips those to whom the action does not apply, and
 	// everyone who has joined. It continues if the client disconnects.
 	ChangeGuests(context.Context, *ChangeGuestsRequest) (*ChangeGuestsResponse, error)
-	// DeleteGuests erases the selected guests, except those who have joined. Their links and badges stop working for
-	// good. Unlike after a revocation, a later import can invite the same people again. The call is idempotent, and
-	// continues if the client disconnects.
-	DeleteGuests(context.Context, *DeleteGuestsRequest) (*DeleteGuestsResponse, error)
 	// PrintGuests returns files for the selected guests. Slips and the table include only guests in the state
 	// `GUEST_STATE_READY`. Badges and buttons include everyone with a name whose ticket is neither cancelled nor
 	// withheld. Guests who never had a badge get one.
@@ -270,23 +213,14 @@ func (UnimplementedGuestServiceServer) DeleteGuestList(context.Context, *DeleteG
 func (UnimplementedGuestServiceServer) ImportGuests(grpc.ClientStreamingServer[ImportGuestsRequest, ImportGuestsResponse]) error {
 	return status.Error(codes.Unimplemented, "method ImportGuests not implemented")
 }
-func (UnimplementedGuestServiceServer) UndoImport(context.Context, *UndoImportRequest) (*UndoImportResponse, error) {
-	return nil, status.Error(codes.Unimplemented, "method UndoImport not implemented")
-}
 func (UnimplementedGuestServiceServer) AddGuest(context.Context, *AddGuestRequest) (*AddGuestResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method AddGuest not implemented")
 }
 func (UnimplementedGuestServiceServer) EditGuest(context.Context, *EditGuestRequest) (*EditGuestResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method EditGuest not implemented")
 }
-func (UnimplementedGuestServiceServer) CorrectName(context.Context, *CorrectNameRequest) (*CorrectNameResponse, error) {
-	return nil, status.Error(codes.Unimplemented, "method CorrectName not implemented")
-}
 func (UnimplementedGuestServiceServer) ChangeGuests(context.Context, *ChangeGuestsRequest) (*ChangeGuestsResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ChangeGuests not implemented")
-}
-func (UnimplementedGuestServiceServer) DeleteGuests(context.Context, *DeleteGuestsRequest) (*DeleteGuestsResponse, error) {
-	return nil, status.Error(codes.Unimplemented, "method DeleteGuests not implemented")
 }
 func (UnimplementedGuestServiceServer) PrintGuests(*PrintGuestsRequest, grpc.ServerStreamingServer[PrintGuestsResponse]) error {
 	return status.Error(codes.Unimplemented, "method PrintGuests not implemented")
@@ -373,24 +307,6 @@ func _GuestService_ImportGuests_Handler(srv interface{}, stream grpc.ServerStrea
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type GuestService_ImportGuestsServer = grpc.ClientStreamingServer[ImportGuestsRequest, ImportGuestsResponse]
 
-func _GuestService_UndoImport_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(UndoImportRequest)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(GuestServiceServer).UndoImport(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: GuestService_UndoImport_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(GuestServiceServer).UndoImport(ctx, req.(*UndoImportRequest))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
 func _GuestService_AddGuest_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(AddGuestRequest)
 	if err := dec(in); err != nil {
@@ -427,24 +343,6 @@ func _GuestService_EditGuest_Handler(srv interface{}, ctx context.Context, dec f
 	return interceptor(ctx, in, info, handler)
 }
 
-func _GuestService_CorrectName_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(CorrectNameRequest)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(GuestServiceServer).CorrectName(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: GuestService_CorrectName_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(GuestServiceServer).CorrectName(ctx, req.(*CorrectNameRequest))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
 func _GuestService_ChangeGuests_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(ChangeGuestsRequest)
 	if err := dec(in); err != nil {
@@ -459,24 +357,6 @@ func _GuestService_ChangeGuests_Handler(srv interface{}, ctx context.Context, de
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(GuestServiceServer).ChangeGuests(ctx, req.(*ChangeGuestsRequest))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
-func _GuestService_DeleteGuests_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(DeleteGuestsRequest)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(GuestServiceServer).DeleteGuests(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: GuestService_DeleteGuests_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(GuestServiceServer).DeleteGuests(ctx, req.(*DeleteGuestsRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -512,10 +392,6 @@ var GuestService_ServiceDesc = grpc.ServiceDesc{
 			Handler:    _GuestService_DeleteGuestList_Handler,
 		},
 		{
-			MethodName: "UndoImport",
-			Handler:    _GuestService_UndoImport_Handler,
-		},
-		{
 			MethodName: "AddGuest",
 			Handler:    _GuestService_AddGuest_Handler,
 		},
@@ -524,16 +400,8 @@ var GuestService_ServiceDesc = grpc.ServiceDesc{
 			Handler:    _GuestService_EditGuest_Handler,
 		},
 		{
-			MethodName: "CorrectName",
-			Handler:    _GuestService_CorrectName_Handler,
-		},
-		{
 			MethodName: "ChangeGuests",
 			Handler:    _GuestService_ChangeGuests_Handler,
-		},
-		{
-			MethodName: "DeleteGuests",
-			Handler:    _GuestService_DeleteGuests_Handler,
 		},
 	},
 	Streams: []grpc.StreamDesc{

@@ -508,136 +508,6 @@ func (b0 Mailing_builder) Build() *Mailing {
 	return m0
 }
 
-type MailAnnouncementRequest struct {
-	state                    protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Announcement  string                 `protobuf:"bytes,1,opt,name=announcement,proto3"`
-	xxx_hidden_Selection     *GuestSelection        `protobuf:"bytes,2,opt,name=selection,proto3"`
-	xxx_hidden_Language      string                 `protobuf:"bytes,3,opt,name=language,proto3"`
-	xxx_hidden_RetryRejected bool                   `protobuf:"varint,4,opt,name=retry_rejected,json=retryRejected,proto3"`
-	xxx_hidden_DryRun        bool                   `protobuf:"varint,5,opt,name=dry_run,json=dryRun,proto3"`
-	unknownFields            protoimpl.UnknownFields
-	sizeCache                protoimpl.SizeCache
-}
-
-func (x *MailAnnouncementRequest) Reset() {
-	*x = MailAnnouncementRequest{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[3]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *MailAnnouncementRequest) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*MailAnnouncementRequest) ProtoMessage() {}
-
-func (x *MailAnnouncementRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[3]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-func (x *MailAnnouncementRequest) GetAnnouncement() string {
-	if x != nil {
-		return x.xxx_hidden_Announcement
-	}
-	return ""
-}
-
-func (x *MailAnnouncementRequest) GetSelection() *GuestSelection {
-	if x != nil {
-		return x.xxx_hidden_Selection
-	}
-	return nil
-}
-
-func (x *MailAnnouncementRequest) GetLanguage() string {
-	if x != nil {
-		return x.xxx_hidden_Language
-	}
-	return ""
-}
-
-func (x *MailAnnouncementRequest) GetRetryRejected() bool {
-	if x != nil {
-		return x.xxx_hidden_RetryRejected
-	}
-	return false
-}
-
-func (x *MailAnnouncementRequest) GetDryRun() bool {
-	if x != nil {
-		return x.xxx_hidden_DryRun
-	}
-	return false
-}
-
-func (x *MailAnnouncementRequest) SetAnnouncement(v string) {
-	x.xxx_hidden_Announcement = v
-}
-
-func (x *MailAnnouncementRequest) SetSelection(v *GuestSelection) {
-	x.xxx_hidden_Selection = v
-}
-
-func (x *MailAnnouncementRequest) SetLanguage(v string) {
-	x.xxx_hidden_Language = v
-}
-
-func (x *MailAnnouncementRequest) SetRetryRejected(v bool) {
-	x.xxx_hidden_RetryRejected = v
-}
-
-func (x *MailAnnouncementRequest) SetDryRun(v bool) {
-	x.xxx_hidden_DryRun = v
-}
-
-func (x *MailAnnouncementRequest) HasSelection() bool {
-	if x == nil {
-		return false
-	}
-	return x.xxx_hidden_Selection != nil
-}
-
-func (x *MailAnnouncementRequest) ClearSelection() {
-	x.xxx_hidden_Selection = nil
-}
-
-type MailAnnouncementRequest_builder struct {
-	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
-
-	// The announcement's id.
-	Announcement string
-	// The guests. They are mailed at their invitation's address, whether or not they have joined. Those who are cancelled,
-	// withheld, doubtful, unconfirmed or unsubscribed are left out.
-	Selection *GuestSelection
-	// The language around the announcement's text. The default is the language of the saved messages.
-	Language string
-	// As in `MailingOptions`.
-	RetryRejected bool
-	// Return the plan without sending or storing anything. A pending announcement is then a notice instead of an error.
-	DryRun bool
-}
-
-func (b0 MailAnnouncementRequest_builder) Build() *MailAnnouncementRequest {
-	m0 := &MailAnnouncementRequest{}
-	b, x := &b0, m0
-	_, _ = b, x
-	x.xxx_hidden_Announcement = b.Announcement
-	x.xxx_hidden_Selection = b.Selection
-	x.xxx_hidden_Language = b.Language
-	x.xxx_hidden_RetryRejected = b.RetryRejected
-	x.xxx_hidden_DryRun = b.DryRun
-	return m0
-}
-
 type StartMailingRequest struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Options *MailingOptions        `protobuf:"bytes,1,opt,name=options,proto3"`
@@ -648,7 +518,7 @@ type StartMailingRequest struct {
 
 func (x *StartMailingRequest) Reset() {
 	*x = StartMailingRequest{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[4]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -660,7 +530,7 @@ func (x *StartMailingRequest) String() string {
 func (*StartMailingRequest) ProtoMessage() {}
 
 func (x *StartMailingRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[4]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -738,7 +608,7 @@ type MailingPlan struct {
 
 func (x *MailingPlan) Reset() {
 	*x = MailingPlan{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[5]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -750,7 +620,7 @@ func (x *MailingPlan) String() string {
 func (*MailingPlan) ProtoMessage() {}
 
 func (x *MailingPlan) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[5]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -905,7 +775,7 @@ type GetMailingRequest struct {
 
 func (x *GetMailingRequest) Reset() {
 	*x = GetMailingRequest{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[6]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -917,7 +787,7 @@ func (x *GetMailingRequest) String() string {
 func (*GetMailingRequest) ProtoMessage() {}
 
 func (x *GetMailingRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[6]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -948,7 +818,7 @@ type PauseMailingRequest struct {
 
 func (x *PauseMailingRequest) Reset() {
 	*x = PauseMailingRequest{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[7]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -960,7 +830,7 @@ func (x *PauseMailingRequest) String() string {
 func (*PauseMailingRequest) ProtoMessage() {}
 
 func (x *PauseMailingRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[7]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -992,7 +862,7 @@ type ResumeMailingRequest struct {
 
 func (x *ResumeMailingRequest) Reset() {
 	*x = ResumeMailingRequest{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[8]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1004,7 +874,7 @@ func (x *ResumeMailingRequest) String() string {
 func (*ResumeMailingRequest) ProtoMessage() {}
 
 func (x *ResumeMailingRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[8]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1051,7 +921,7 @@ type SendTestMailRequest struct {
 
 func (x *SendTestMailRequest) Reset() {
 	*x = SendTestMailRequest{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[9]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1063,7 +933,7 @@ func (x *SendTestMailRequest) String() string {
 func (*SendTestMailRequest) ProtoMessage() {}
 
 func (x *SendTestMailRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[9]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1135,7 +1005,7 @@ type SendTestMailResponse struct {
 
 func (x *SendTestMailResponse) Reset() {
 	*x = SendTestMailResponse{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[10]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1147,7 +1017,7 @@ func (x *SendTestMailResponse) String() string {
 func (*SendTestMailResponse) ProtoMessage() {}
 
 func (x *SendTestMailResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[10]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1225,7 +1095,7 @@ type MailServer struct {
 
 func (x *MailServer) Reset() {
 	*x = MailServer{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[11]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1237,7 +1107,7 @@ func (x *MailServer) String() string {
 func (*MailServer) ProtoMessage() {}
 
 func (x *MailServer) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[11]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1341,7 +1211,7 @@ type MailText struct {
 
 func (x *MailText) Reset() {
 	*x = MailText{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[12]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1353,7 +1223,7 @@ func (x *MailText) String() string {
 func (*MailText) ProtoMessage() {}
 
 func (x *MailText) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[12]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1416,7 +1286,7 @@ type MailMessages struct {
 
 func (x *MailMessages) Reset() {
 	*x = MailMessages{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[13]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1428,7 +1298,7 @@ func (x *MailMessages) String() string {
 func (*MailMessages) ProtoMessage() {}
 
 func (x *MailMessages) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[13]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1523,7 +1393,7 @@ type GetMailSetupRequest struct {
 
 func (x *GetMailSetupRequest) Reset() {
 	*x = GetMailSetupRequest{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[14]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1535,7 +1405,7 @@ func (x *GetMailSetupRequest) String() string {
 func (*GetMailSetupRequest) ProtoMessage() {}
 
 func (x *GetMailSetupRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[14]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1577,7 +1447,7 @@ type MailSetup struct {
 
 func (x *MailSetup) Reset() {
 	*x = MailSetup{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[15]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1589,7 +1459,7 @@ func (x *MailSetup) String() string {
 func (*MailSetup) ProtoMessage() {}
 
 func (x *MailSetup) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[15]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1809,7 +1679,7 @@ type SaveMailServerRequest struct {
 
 func (x *SaveMailServerRequest) Reset() {
 	*x = SaveMailServerRequest{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[16]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1821,7 +1691,7 @@ func (x *SaveMailServerRequest) String() string {
 func (*SaveMailServerRequest) ProtoMessage() {}
 
 func (x *SaveMailServerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[16]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1907,7 +1777,7 @@ type SaveMailMessagesRequest struct {
 
 func (x *SaveMailMessagesRequest) Reset() {
 	*x = SaveMailMessagesRequest{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[17]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1919,7 +1789,7 @@ func (x *SaveMailMessagesRequest) String() string {
 func (*SaveMailMessagesRequest) ProtoMessage() {}
 
 func (x *SaveMailMessagesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[17]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1991,7 +1861,7 @@ type PreviewMailRequest struct {
 
 func (x *PreviewMailRequest) Reset() {
 	*x = PreviewMailRequest{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[18]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2003,7 +1873,7 @@ func (x *PreviewMailRequest) String() string {
 func (*PreviewMailRequest) ProtoMessage() {}
 
 func (x *PreviewMailRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[18]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2089,7 +1959,7 @@ type MailPreview struct {
 
 func (x *MailPreview) Reset() {
 	*x = MailPreview{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[19]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2101,7 +1971,7 @@ func (x *MailPreview) String() string {
 func (*MailPreview) ProtoMessage() {}
 
 func (x *MailPreview) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[19]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2334,7 +2204,7 @@ type MailParagraph struct {
 
 func (x *MailParagraph) Reset() {
 	*x = MailParagraph{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[20]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2346,7 +2216,7 @@ func (x *MailParagraph) String() string {
 func (*MailParagraph) ProtoMessage() {}
 
 func (x *MailParagraph) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[20]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2396,7 +2266,7 @@ type MailSpan struct {
 
 func (x *MailSpan) Reset() {
 	*x = MailSpan{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[21]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2408,7 +2278,7 @@ func (x *MailSpan) String() string {
 func (*MailSpan) ProtoMessage() {}
 
 func (x *MailSpan) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[21]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2470,7 +2340,7 @@ type CountRecipientsRequest struct {
 
 func (x *CountRecipientsRequest) Reset() {
 	*x = CountRecipientsRequest{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[22]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2482,7 +2352,7 @@ func (x *CountRecipientsRequest) String() string {
 func (*CountRecipientsRequest) ProtoMessage() {}
 
 func (x *CountRecipientsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[22]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2571,7 +2441,7 @@ type CountRecipientsResponse struct {
 
 func (x *CountRecipientsResponse) Reset() {
 	*x = CountRecipientsResponse{}
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[23]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2583,7 +2453,7 @@ func (x *CountRecipientsResponse) String() string {
 func (*CountRecipientsResponse) ProtoMessage() {}
 
 func (x *CountRecipientsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[23]
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2701,13 +2571,7 @@ const file_pinfold_gateway_v1_mail_proto_rawDesc = "" +
 	"\brejected\x18\x05 \x01(\rR\brejected\x12\x1c\n" +
 	"\tremaining\x18\x06 \x01(\rR\tremaining\x124\n" +
 	"\aproblem\x18\a \x01(\v2\x1a.pinfold.gateway.v1.NoticeR\aproblem\x12\"\n" +
-	"\fannouncement\x18\b \x01(\tR\fannouncement\"\xdb\x01\n" +
-	"\x17MailAnnouncementRequest\x12\"\n" +
-	"\fannouncement\x18\x01 \x01(\tR\fannouncement\x12@\n" +
-	"\tselection\x18\x02 \x01(\v2\".pinfold.gateway.v1.GuestSelectionR\tselection\x12\x1a\n" +
-	"\blanguage\x18\x03 \x01(\tR\blanguage\x12%\n" +
-	"\x0eretry_rejected\x18\x04 \x01(\bR\rretryRejected\x12\x17\n" +
-	"\adry_run\x18\x05 \x01(\bR\x06dryRun\"l\n" +
+	"\fannouncement\x18\b \x01(\tR\fannouncement\"l\n" +
 	"\x13StartMailingRequest\x12<\n" +
 	"\aoptions\x18\x01 \x01(\v2\".pinfold.gateway.v1.MailingOptionsR\aoptions\x12\x17\n" +
 	"\adry_run\x18\x02 \x01(\bR\x06dryRun\"\xb2\x02\n" +
@@ -2805,7 +2669,7 @@ const file_pinfold_gateway_v1_mail_proto_rawDesc = "" +
 	"\x19MAILING_STATE_UNSPECIFIED\x10\x00\x12\x19\n" +
 	"\x15MAILING_STATE_RUNNING\x10\x01\x12\x18\n" +
 	"\x14MAILING_STATE_PAUSED\x10\x02\x12\x16\n" +
-	"\x12MAILING_STATE_DONE\x10\x032\xd5\b\n" +
+	"\x12MAILING_STATE_DONE\x10\x032\xec\a\n" +
 	"\vMailService\x12]\n" +
 	"\fGetMailSetup\x12'.pinfold.gateway.v1.GetMailSetupRequest\x1a\x1d.pinfold.gateway.v1.MailSetup\"\x05\xa2\x94%\x01\n" +
 	"\x12a\n" +
@@ -2818,8 +2682,6 @@ const file_pinfold_gateway_v1_mail_proto_rawDesc = "" +
 	"\x0fCountRecipients\x12*.pinfold.gateway.v1.CountRecipientsRequest\x1a+.pinfold.gateway.v1.CountRecipientsResponse\"\x05\xa2\x94%\x01\n" +
 	"\x12_\n" +
 	"\fStartMailing\x12'.pinfold.gateway.v1.StartMailingRequest\x1a\x1f.pinfold.gateway.v1.MailingPlan\"\x05\xa2\x94%\x01\n" +
-	"\x12g\n" +
-	"\x10MailAnnouncement\x12+.pinfold.gateway.v1.MailAnnouncementRequest\x1a\x1f.pinfold.gateway.v1.MailingPlan\"\x05\xa2\x94%\x01\n" +
 	"\x12W\n" +
 	"\n" +
 	"GetMailing\x12%.pinfold.gateway.v1.GetMailingRequest\x1a\x1b.pinfold.gateway.v1.Mailing\"\x05\xa2\x94%\x01\n" +
@@ -2832,93 +2694,89 @@ const file_pinfold_gateway_v1_mail_proto_rawDesc = "" +
 	"B,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
 
 var file_pinfold_gateway_v1_mail_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_pinfold_gateway_v1_mail_proto_msgTypes = make([]protoimpl.MessageInfo, 24)
+var file_pinfold_gateway_v1_mail_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
 var file_pinfold_gateway_v1_mail_proto_goTypes = []any{
 	(MailingState)(0),               // 0: pinfold.gateway.v1.MailingState
 	(*MailMessage)(nil),             // 1: pinfold.gateway.v1.MailMessage
 	(*MailingOptions)(nil),          // 2: pinfold.gateway.v1.MailingOptions
 	(*Mailing)(nil),                 // 3: pinfold.gateway.v1.Mailing
-	(*MailAnnouncementRequest)(nil), // 4: pinfold.gateway.v1.MailAnnouncementRequest
-	(*StartMailingRequest)(nil),     // 5: pinfold.gateway.v1.StartMailingRequest
-	(*MailingPlan)(nil),             // 6: pinfold.gateway.v1.MailingPlan
-	(*GetMailingRequest)(nil),       // 7: pinfold.gateway.v1.GetMailingRequest
-	(*PauseMailingRequest)(nil),     // 8: pinfold.gateway.v1.PauseMailingRequest
-	(*ResumeMailingRequest)(nil),    // 9: pinfold.gateway.v1.ResumeMailingRequest
-	(*SendTestMailRequest)(nil),     // 10: pinfold.gateway.v1.SendTestMailRequest
-	(*SendTestMailResponse)(nil),    // 11: pinfold.gateway.v1.SendTestMailResponse
-	(*MailServer)(nil),              // 12: pinfold.gateway.v1.MailServer
-	(*MailText)(nil),                // 13: pinfold.gateway.v1.MailText
-	(*MailMessages)(nil),            // 14: pinfold.gateway.v1.MailMessages
-	(*GetMailSetupRequest)(nil),     // 15: pinfold.gateway.v1.GetMailSetupRequest
-	(*MailSetup)(nil),               // 16: pinfold.gateway.v1.MailSetup
-	(*SaveMailServerRequest)(nil),   // 17: pinfold.gateway.v1.SaveMailServerRequest
-	(*SaveMailMessagesRequest)(nil), // 18: pinfold.gateway.v1.SaveMailMessagesRequest
-	(*PreviewMailRequest)(nil),      // 19: pinfold.gateway.v1.PreviewMailRequest
-	(*MailPreview)(nil),             // 20: pinfold.gateway.v1.MailPreview
-	(*MailParagraph)(nil),           // 21: pinfold.gateway.v1.MailParagraph
-	(*MailSpan)(nil),                // 22: pinfold.gateway.v1.MailSpan
-	(*CountRecipientsRequest)(nil),  // 23: pinfold.gateway.v1.CountRecipientsRequest
-	(*CountRecipientsResponse)(nil), // 24: pinfold.gateway.v1.CountRecipientsResponse
-	(*GuestSelection)(nil),          // 25: pinfold.gateway.v1.GuestSelection
-	(*Notice)(nil),                  // 26: pinfold.gateway.v1.Notice
-	(*Guest)(nil),                   // 27: pinfold.gateway.v1.Guest
+	(*StartMailingRequest)(nil),     // 4: pinfold.gateway.v1.StartMailingRequest
+	(*MailingPlan)(nil),             // 5: pinfold.gateway.v1.MailingPlan
+	(*GetMailingRequest)(nil),       // 6: pinfold.gateway.v1.GetMailingRequest
+	(*PauseMailingRequest)(nil),     // 7: pinfold.gateway.v1.PauseMailingRequest
+	(*ResumeMailingRequest)(nil),    // 8: pinfold.gateway.v1.ResumeMailingRequest
+	(*SendTestMailRequest)(nil),     // 9: pinfold.gateway.v1.SendTestMailRequest
+	(*SendTestMailResponse)(nil),    // 10: pinfold.gateway.v1.SendTestMailResponse
+	(*MailServer)(nil),              // 11: pinfold.gateway.v1.MailServer
+	(*MailText)(nil),                // 12: pinfold.gateway.v1.MailText
+	(*MailMessages)(nil),            // 13: pinfold.gateway.v1.MailMessages
+	(*GetMailSetupRequest)(nil),     // 14: pinfold.gateway.v1.GetMailSetupRequest
+	(*MailSetup)(nil),               // 15: pinfold.gateway.v1.MailSetup
+	(*SaveMailServerRequest)(nil),   // 16: pinfold.gateway.v1.SaveMailServerRequest
+	(*SaveMailMessagesRequest)(nil), // 17: pinfold.gateway.v1.SaveMailMessagesRequest
+	(*PreviewMailRequest)(nil),      // 18: pinfold.gateway.v1.PreviewMailRequest
+	(*MailPreview)(nil),             // 19: pinfold.gateway.v1.MailPreview
+	(*MailParagraph)(nil),           // 20: pinfold.gateway.v1.MailParagraph
+	(*MailSpan)(nil),                // 21: pinfold.gateway.v1.MailSpan
+	(*CountRecipientsRequest)(nil),  // 22: pinfold.gateway.v1.CountRecipientsRequest
+	(*CountRecipientsResponse)(nil), // 23: pinfold.gateway.v1.CountRecipientsResponse
+	(*GuestSelection)(nil),          // 24: pinfold.gateway.v1.GuestSelection
+	(*Notice)(nil),                  // 25: pinfold.gateway.v1.Notice
+	(*Guest)(nil),                   // 26: pinfold.gateway.v1.Guest
 }
 var file_pinfold_gateway_v1_mail_proto_depIdxs = []int32{
 	1,  // 0: pinfold.gateway.v1.MailingOptions.message:type_name -> pinfold.gateway.v1.MailMessage
-	25, // 1: pinfold.gateway.v1.MailingOptions.selection:type_name -> pinfold.gateway.v1.GuestSelection
+	24, // 1: pinfold.gateway.v1.MailingOptions.selection:type_name -> pinfold.gateway.v1.GuestSelection
 	0,  // 2: pinfold.gateway.v1.Mailing.state:type_name -> pinfold.gateway.v1.MailingState
 	2,  // 3: pinfold.gateway.v1.Mailing.options:type_name -> pinfold.gateway.v1.MailingOptions
-	26, // 4: pinfold.gateway.v1.Mailing.problem:type_name -> pinfold.gateway.v1.Notice
-	25, // 5: pinfold.gateway.v1.MailAnnouncementRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
-	2,  // 6: pinfold.gateway.v1.StartMailingRequest.options:type_name -> pinfold.gateway.v1.MailingOptions
-	3,  // 7: pinfold.gateway.v1.MailingPlan.mailing:type_name -> pinfold.gateway.v1.Mailing
-	27, // 8: pinfold.gateway.v1.MailingPlan.recipients:type_name -> pinfold.gateway.v1.Guest
-	26, // 9: pinfold.gateway.v1.MailingPlan.notices:type_name -> pinfold.gateway.v1.Notice
-	20, // 10: pinfold.gateway.v1.MailingPlan.preview:type_name -> pinfold.gateway.v1.MailPreview
-	1,  // 11: pinfold.gateway.v1.SendTestMailRequest.message:type_name -> pinfold.gateway.v1.MailMessage
-	26, // 12: pinfold.gateway.v1.SendTestMailResponse.problem:type_name -> pinfold.gateway.v1.Notice
-	26, // 13: pinfold.gateway.v1.SendTestMailResponse.notices:type_name -> pinfold.gateway.v1.Notice
-	13, // 14: pinfold.gateway.v1.MailMessages.invitation:type_name -> pinfold.gateway.v1.MailText
-	13, // 15: pinfold.gateway.v1.MailMessages.reminder:type_name -> pinfold.gateway.v1.MailText
-	12, // 16: pinfold.gateway.v1.MailSetup.server:type_name -> pinfold.gateway.v1.MailServer
-	26, // 17: pinfold.gateway.v1.MailSetup.problem:type_name -> pinfold.gateway.v1.Notice
-	14, // 18: pinfold.gateway.v1.MailSetup.messages:type_name -> pinfold.gateway.v1.MailMessages
-	14, // 19: pinfold.gateway.v1.MailSetup.defaults:type_name -> pinfold.gateway.v1.MailMessages
-	26, // 20: pinfold.gateway.v1.MailSetup.announcement_problem:type_name -> pinfold.gateway.v1.Notice
-	12, // 21: pinfold.gateway.v1.SaveMailServerRequest.server:type_name -> pinfold.gateway.v1.MailServer
-	14, // 22: pinfold.gateway.v1.SaveMailMessagesRequest.messages:type_name -> pinfold.gateway.v1.MailMessages
-	14, // 23: pinfold.gateway.v1.PreviewMailRequest.messages:type_name -> pinfold.gateway.v1.MailMessages
-	21, // 24: pinfold.gateway.v1.MailPreview.before:type_name -> pinfold.gateway.v1.MailParagraph
-	21, // 25: pinfold.gateway.v1.MailPreview.after:type_name -> pinfold.gateway.v1.MailParagraph
-	22, // 26: pinfold.gateway.v1.MailParagraph.spans:type_name -> pinfold.gateway.v1.MailSpan
-	25, // 27: pinfold.gateway.v1.CountRecipientsRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
-	15, // 28: pinfold.gateway.v1.MailService.GetMailSetup:input_type -> pinfold.gateway.v1.GetMailSetupRequest
-	17, // 29: pinfold.gateway.v1.MailService.SaveMailServer:input_type -> pinfold.gateway.v1.SaveMailServerRequest
-	18, // 30: pinfold.gateway.v1.MailService.SaveMailMessages:input_type -> pinfold.gateway.v1.SaveMailMessagesRequest
-	19, // 31: pinfold.gateway.v1.MailService.PreviewMail:input_type -> pinfold.gateway.v1.PreviewMailRequest
-	23, // 32: pinfold.gateway.v1.MailService.CountRecipients:input_type -> pinfold.gateway.v1.CountRecipientsRequest
-	5,  // 33: pinfold.gateway.v1.MailService.StartMailing:input_type -> pinfold.gateway.v1.StartMailingRequest
-	4,  // 34: pinfold.gateway.v1.MailService.MailAnnouncement:input_type -> pinfold.gateway.v1.MailAnnouncementRequest
-	7,  // 35: pinfold.gateway.v1.MailService.GetMailing:input_type -> pinfold.gateway.v1.GetMailingRequest
-	8,  // 36: pinfold.gateway.v1.MailService.PauseMailing:input_type -> pinfold.gateway.v1.PauseMailingRequest
-	9,  // 37: pinfold.gateway.v1.MailService.ResumeMailing:input_type -> pinfold.gateway.v1.ResumeMailingRequest
-	10, // 38: pinfold.gateway.v1.MailService.SendTestMail:input_type -> pinfold.gateway.v1.SendTestMailRequest
-	16, // 39: pinfold.gateway.v1.MailService.GetMailSetup:output_type -> pinfold.gateway.v1.MailSetup
-	16, // 40: pinfold.gateway.v1.MailService.SaveMailServer:output_type -> pinfold.gateway.v1.MailSetup
-	16, // 41: pinfold.gateway.v1.MailService.SaveMailMessages:output_type -> pinfold.gateway.v1.MailSetup
-	20, // 42: pinfold.gateway.v1.MailService.PreviewMail:output_type -> pinfold.gateway.v1.MailPreview
-	24, // 43: pinfold.gateway.v1.MailService.CountRecipients:output_type -> pinfold.gateway.v1.CountRecipientsResponse
-	6,  // 44: pinfold.gateway.v1.MailService.StartMailing:output_type -> pinfold.gateway.v1.MailingPlan
-	6,  // 45: pinfold.gateway.v1.MailService.MailAnnouncement:output_type -> pinfold.gateway.v1.MailingPlan
-	3,  // 46: pinfold.gateway.v1.MailService.GetMailing:output_type -> pinfold.gateway.v1.Mailing
-	3,  // 47: pinfold.gateway.v1.MailService.PauseMailing:output_type -> pinfold.gateway.v1.Mailing
-	6,  // 48: pinfold.gateway.v1.MailService.ResumeMailing:output_type -> pinfold.gateway.v1.MailingPlan
-	11, // 49: pinfold.gateway.v1.MailService.SendTestMail:output_type -> pinfold.gateway.v1.SendTestMailResponse
-	39, // [39:50] is the sub-list for method output_type
-	28, // [28:39] is the sub-list for method input_type
-	28, // [28:28] is the sub-list for extension type_name
-	28, // [28:28] is the sub-list for extension extendee
-	0,  // [0:28] is the sub-list for field type_name
+	25, // 4: pinfold.gateway.v1.Mailing.problem:type_name -> pinfold.gateway.v1.Notice
+	2,  // 5: pinfold.gateway.v1.StartMailingRequest.options:type_name -> pinfold.gateway.v1.MailingOptions
+	3,  // 6: pinfold.gateway.v1.MailingPlan.mailing:type_name -> pinfold.gateway.v1.Mailing
+	26, // 7: pinfold.gateway.v1.MailingPlan.recipients:type_name -> pinfold.gateway.v1.Guest
+	25, // 8: pinfold.gateway.v1.MailingPlan.notices:type_name -> pinfold.gateway.v1.Notice
+	19, // 9: pinfold.gateway.v1.MailingPlan.preview:type_name -> pinfold.gateway.v1.MailPreview
+	1,  // 10: pinfold.gateway.v1.SendTestMailRequest.message:type_name -> pinfold.gateway.v1.MailMessage
+	25, // 11: pinfold.gateway.v1.SendTestMailResponse.problem:type_name -> pinfold.gateway.v1.Notice
+	25, // 12: pinfold.gateway.v1.SendTestMailResponse.notices:type_name -> pinfold.gateway.v1.Notice
+	12, // 13: pinfold.gateway.v1.MailMessages.invitation:type_name -> pinfold.gateway.v1.MailText
+	12, // 14: pinfold.gateway.v1.MailMessages.reminder:type_name -> pinfold.gateway.v1.MailText
+	11, // 15: pinfold.gateway.v1.MailSetup.server:type_name -> pinfold.gateway.v1.MailServer
+	25, // 16: pinfold.gateway.v1.MailSetup.problem:type_name -> pinfold.gateway.v1.Notice
+	13, // 17: pinfold.gateway.v1.MailSetup.messages:type_name -> pinfold.gateway.v1.MailMessages
+	13, // 18: pinfold.gateway.v1.MailSetup.defaults:type_name -> pinfold.gateway.v1.MailMessages
+	25, // 19: pinfold.gateway.v1.MailSetup.announcement_problem:type_name -> pinfold.gateway.v1.Notice
+	11, // 20: pinfold.gateway.v1.SaveMailServerRequest.server:type_name -> pinfold.gateway.v1.MailServer
+	13, // 21: pinfold.gateway.v1.SaveMailMessagesRequest.messages:type_name -> pinfold.gateway.v1.MailMessages
+	13, // 22: pinfold.gateway.v1.PreviewMailRequest.messages:type_name -> pinfold.gateway.v1.MailMessages
+	20, // 23: pinfold.gateway.v1.MailPreview.before:type_name -> pinfold.gateway.v1.MailParagraph
+	20, // 24: pinfold.gateway.v1.MailPreview.after:type_name -> pinfold.gateway.v1.MailParagraph
+	21, // 25: pinfold.gateway.v1.MailParagraph.spans:type_name -> pinfold.gateway.v1.MailSpan
+	24, // 26: pinfold.gateway.v1.CountRecipientsRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
+	14, // 27: pinfold.gateway.v1.MailService.GetMailSetup:input_type -> pinfold.gateway.v1.GetMailSetupRequest
+	16, // 28: pinfold.gateway.v1.MailService.SaveMailServer:input_type -> pinfold.gateway.v1.SaveMailServerRequest
+	17, // 29: pinfold.gateway.v1.MailService.SaveMailMessages:input_type -> pinfold.gateway.v1.SaveMailMessagesRequest
+	18, // 30: pinfold.gateway.v1.MailService.PreviewMail:input_type -> pinfold.gateway.v1.PreviewMailRequest
+	22, // 31: pinfold.gateway.v1.MailService.CountRecipients:input_type -> pinfold.gateway.v1.CountRecipientsRequest
+	4,  // 32: pinfold.gateway.v1.MailService.StartMailing:input_type -> pinfold.gateway.v1.StartMailingRequest
+	6,  // 33: pinfold.gateway.v1.MailService.GetMailing:input_type -> pinfold.gateway.v1.GetMailingRequest
+	7,  // 34: pinfold.gateway.v1.MailService.PauseMailing:input_type -> pinfold.gateway.v1.PauseMailingRequest
+	8,  // 35: pinfold.gateway.v1.MailService.ResumeMailing:input_type -> pinfold.gateway.v1.ResumeMailingRequest
+	9,  // 36: pinfold.gateway.v1.MailService.SendTestMail:input_type -> pinfold.gateway.v1.SendTestMailRequest
+	15, // 37: pinfold.gateway.v1.MailService.GetMailSetup:output_type -> pinfold.gateway.v1.MailSetup
+	15, // 38: pinfold.gateway.v1.MailService.SaveMailServer:output_type -> pinfold.gateway.v1.MailSetup
+	15, // 39: pinfold.gateway.v1.MailService.SaveMailMessages:output_type -> pinfold.gateway.v1.MailSetup
+	19, // 40: pinfold.gateway.v1.MailService.PreviewMail:output_type -> pinfold.gateway.v1.MailPreview
+	23, // 41: pinfold.gateway.v1.MailService.CountRecipients:output_type -> pinfold.gateway.v1.CountRecipientsResponse
+	5,  // 42: pinfold.gateway.v1.MailService.StartMailing:output_type -> pinfold.gateway.v1.MailingPlan
+	3,  // 43: pinfold.gateway.v1.MailService.GetMailing:output_type -> pinfold.gateway.v1.Mailing
+	3,  // 44: pinfold.gateway.v1.MailService.PauseMailing:output_type -> pinfold.gateway.v1.Mailing
+	5,  // 45: pinfold.gateway.v1.MailService.ResumeMailing:output_type -> pinfold.gateway.v1.MailingPlan
+	10, // 46: pinfold.gateway.v1.MailService.SendTestMail:output_type -> pinfold.gateway.v1.SendTestMailResponse
+	37, // [37:47] is the sub-list for method output_type
+	27, // [27:37] is the sub-list for method input_type
+	27, // [27:27] is the sub-list for extension type_name
+	27, // [27:27] is the sub-list for extension extendee
+	0,  // [0:27] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_mail_proto_init() }
@@ -2934,7 +2792,7 @@ func file_pinfold_gateway_v1_mail_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_gateway_v1_mail_proto_rawDesc), len(file_pinfold_gateway_v1_mail_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   24,
+			NumMessages:   23,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

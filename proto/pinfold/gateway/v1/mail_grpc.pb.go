@@ -25,7 +25,6 @@ const (
 	MailService_PreviewMail_FullMethodName      = "/pinfold.gateway.v1.MailService/PreviewMail"
 	MailService_CountRecipients_FullMethodName  = "/pinfold.gateway.v1.MailService/CountRecipients"
 	MailService_StartMailing_FullMethodName     = "/pinfold.gateway.v1.MailService/StartMailing"
-	MailService_MailAnnouncement_FullMethodName = "/pinfold.gateway.v1.MailService/MailAnnouncement"
 	MailService_GetMailing_FullMethodName       = "/pinfold.gateway.v1.MailService/GetMailing"
 	MailService_PauseMailing_FullMethodName     = "/pinfold.gateway.v1.MailService/PauseMailing"
 	MailService_ResumeMailing_FullMethodName    = "/pinfold.gateway.v1.MailService/ResumeMailing"
@@ -56,10 +55,6 @@ type MailServiceClient interface {
 	// StartMailing starts a mailing, in place of one that is paused or done. The mailing includes guests who become due
 	// while it runs. Starting the running mailing again changes nothing, and starting another fails with `STALE`.
 	StartMailing(ctx context.Context, in *StartMailingRequest, opts ...grpc.CallOption) (*MailingPlan, error)
-	// MailAnnouncement is `StartMailing` for an announcement of `AnnouncementService`, and works until the finish. Each
-	// mailbox gets an announcement once, however often the call is repeated. The metadata `notice` of a refusal is
-	// `announcement_withdrawn` or `announcement_pending`, or a code of `MailSetup.problem`.
-	MailAnnouncement(ctx context.Context, in *MailAnnouncementRequest, opts ...grpc.CallOption) (*MailingPlan, error)
 	// GetMailing returns the latest mailing and its progress. The result is empty once the event is finished.
 	GetMailing(ctx context.Context, in *GetMailingRequest, opts ...grpc.CallOption) (*Mailing, error)
 	// PauseMailing pauses the mailing after the message in flight. The call is idempotent.
@@ -138,16 +133,6 @@ func (c *mailServiceClient) StartMailing(ctx context.Context, in *StartMailingRe
 	return out, nil
 }
 
-func (c *mailServiceClient) MailAnnouncement(ctx context.Context, in *MailAnnouncementRequest, opts ...grpc.CallOption) (*MailingPlan, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(MailingPlan)
-	err := c.cc.Invoke(ctx, MailService_MailAnnouncement_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
 func (c *mailServiceClient) GetMailing(ctx context.Context, in *GetMailingRequest, opts ...grpc.CallOption) (*Mailing, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(Mailing)
@@ -212,10 +197,6 @@ type MailServiceServer interface {
 	// StartMailing starts a mailing, in place of one that is paused or done. The mailing includes guests who become due
 	// while it runs. Starting the running mailing again changes nothing, and starting another fails with `STALE`.
 	StartMailing(context.Context, *StartMailingRequest) (*MailingPlan, error)
-	// MailAnnouncement is `StartMailing` for an announcement of `AnnouncementService`, and works until the finish. Each
-	// mailbox gets an announcement once, however often the call is repeated. The metadata `notice` of a refusal is
-	// `announcement_withdrawn` or `announcement_pending`, or a code of `MailSetup.problem`.
-	MailAnnouncement(context.Context, *MailAnnouncementRequest) (*MailingPlan, error)
 	// GetMailing returns the latest mailing and its progress. The result is empty once the event is finished.
 	GetMailing(context.Context, *GetMailingRequest) (*Mailing, error)
 	// PauseMailing pauses the mailing after the message in flight. The call is idempotent.
@@ -251,9 +232,6 @@ func (UnimplementedMailServiceServer) CountRecipients(context.Context, *CountRec
 }
 func (UnimplementedMailServiceServer) StartMailing(context.Context, *StartMailingRequest) (*MailingPlan, error) {
 	return nil, status.Error(codes.Unimplemented, "method StartMailing not implemented")
-}
-func (UnimplementedMailServiceServer) MailAnnouncement(context.Context, *MailAnnouncementRequest) (*MailingPlan, error) {
-	return nil, status.Error(codes.Unimplemented, "method MailAnnouncement not implemented")
 }
 func (UnimplementedMailServiceServer) GetMailing(context.Context, *GetMailingRequest) (*Mailing, error) {
 	return nil, status.Error(codes.Unimplemented, "method GetMailing not implemented")
@@ -396,24 +374,6 @@ func _MailService_StartMailing_Handler(srv interface{}, ctx context.Context, dec
 	return interceptor(ctx, in, info, handler)
 }
 
-func _MailService_MailAnnouncement_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(MailAnnouncementRequest)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(MailServiceServer).MailAnnouncement(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: MailService_MailAnnouncement_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(MailServiceServer).MailAnnouncement(ctx, req.(*MailAnnouncementRequest))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
 func _MailService_GetMailing_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(GetMailingRequest)
 	if err := dec(in); err != nil {
@@ -516,10 +476,6 @@ var MailService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "StartMailing",
 			Handler:    _MailService_StartMailing_Handler,
-		},
-		{
-			MethodName: "MailAnnouncement",
-			Handler:    _MailService_MailAnnouncement_Handler,
 		},
 		{
 			MethodName: "GetMailing",

@@ -33,6 +33,7 @@ type Options struct {
 type Handler struct {
 	gatewayv1.UnsafeOperatorServiceServer
 	gatewayv1.UnsafeDeskServiceServer
+	gatewayv1.UnsafeNameServiceServer
 	Options
 	// DropRevoked is [profile.DropRevoked], except in tests.
 	DropRevoked func(context.Context, *vault.Vault, fact.WearerID, *rewardsv1.GetAwardsResponse) error
@@ -53,5 +54,6 @@ func New(o Options) *Handler {
 func (h *Handler) Register(s grpc.ServiceRegistrar) {
 	gatewayv1.RegisterOperatorServiceServer(s, h)
 	gatewayv1.RegisterDeskServiceServer(s, h)
+	gatewayv1.RegisterNameServiceServer(s, h)
 	gatewayv1.RegisterAuditServiceServer(s, audit.New(audit.Options{Games: h.Games, Log: h.Log, Notary: h.Notary, Cosigner: h.Cosigner, Awards: h.Awards}))
 }

@@ -22,7 +22,7 @@ import (
 // maxNames limits the wearers in one call of GetNames. It is the longest page of a leaderboard or a timeline.
 const maxNames = 500
 
-// GetNames implements DeskService. The role support gets what FindInvitations and GetModeration return, and the role audit gets what
+// GetNames implements NameService. The role support gets what FindInvitations and GetModeration return, and the role audit gets what
 // ListConsents returns. A corrupt record counts as empty.
 func (h *Handler) GetNames(ctx context.Context, req *gatewayv1.GetNamesRequest) (*gatewayv1.GetNamesResponse, error) {
 	if n := len(req.GetWearers()); n > maxNames {

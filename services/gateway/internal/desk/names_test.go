@@ -25,7 +25,7 @@ func showOnWallOnly(a eventtest.App, name string) {
 }
 
 func getNames(e *apitest.Gateway, role string, wearers ...string) (*gatewayv1.GetNamesResponse, error) {
-	return gatewayv1.NewDeskServiceClient(e.OperatorWith(e.T, role)).GetNames(e.T.Context(), gatewayv1.GetNamesRequest_builder{Wearers: wearers}.Build())
+	return gatewayv1.NewNameServiceClient(e.OperatorWith(e.T, role)).GetNames(e.T.Context(), gatewayv1.GetNamesRequest_builder{Wearers: wearers}.Build())
 }
 
 // reportedNames returns the first column of report-people.csv, sorted.

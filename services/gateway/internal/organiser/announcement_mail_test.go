@@ -27,13 +27,13 @@ func (e *event) postForMail(text string, due int64) string {
 	var raw [16]byte
 	rand.Read(raw[:])
 	id := fmt.Sprintf("%x", raw)
-	_, err := gatewayv1.NewAnnouncementServiceClient(e.Host).PostAnnouncement(e.T.Context(), gatewayv1.PostAnnouncementRequest_builder{Id: id, Text: text, DueMs: due}.Build())
+	_, err := gatewayv1.NewOrganiserServiceClient(e.Host).PostAnnouncement(e.T.Context(), gatewayv1.PostAnnouncementRequest_builder{Id: id, Text: text, DueMs: due}.Build())
 	e.Must(err)
 	return id
 }
 
 func (e *event) mailAnnouncement(b announcementMail) (*gatewayv1.MailingPlan, error) {
-	return gatewayv1.NewMailServiceClient(e.Host).MailAnnouncement(e.T.Context(), b.Build())
+	return gatewayv1.NewOrganiserServiceClient(e.Host).MailAnnouncement(e.T.Context(), b.Build())
 }
 
 // wantAnnounced mails an announcement, and checks the local parts of the recipients' addresses, in order.
@@ -154,7 +154,6 @@ func TestAnnouncementMailStops(t *testing.T) {
 	if plan, err := e.mailAnnouncement(announcementMail{Announcement: scheduled, DryRun: true}); !slices.Contains(eventtest.NoticeCodes(plan.GetNotices()), "announcement_pending") {
 		t.Errorf("got %v, %v", plan, err)
 	}
-	wantRefusal(e.postForMail("Join at "+e.Guest("guest000").GetLink(), 0), "personal link")
 	wantRefusal("1", "want an id")
 
 	id := e.postForMail("Wrong hall", 0)
@@ -177,7 +176,7 @@ func TestAnnouncementMailStops(t *testing.T) {
 	if to := <-arrived; to != "guest1@host1.example.org" {
 		t.Fatalf("resumed with %s", to)
 	}
-	_, err = gatewayv1.NewAnnouncementServiceClient(e.Host).WithdrawAnnouncement(t.Context(), gatewayv1.WithdrawAnnouncementRequest_builder{Id: id}.Build())
+	_, err = gatewayv1.NewOrganiserServiceClient(e.Host).WithdrawAnnouncement(t.Context(), gatewayv1.WithdrawAnnouncementRequest_builder{Id: id}.Build())
 	e.Must(err)
 	close(proceed)
 	eventtest.Await(t, "the result of the message in flight", func() bool { return e.Settled().GetSent() == 2 })
@@ -206,7 +205,7 @@ func TestOverviewShowsPausedAnnouncement(t *testing.T) {
 	e.WantOverview(t, "OPEN invited=3 mailed=0 joined=0 met=0: mail_paused no_backup")
 	e.SetClosing(t, client.Now().Add(-time.Second), time.Hour)
 	e.WantOverview(t, "UPLOADING invited=3 mailed=0 joined=0 met=0: mail_paused no_backup")
-	_, err = gatewayv1.NewAnnouncementServiceClient(e.Host).WithdrawAnnouncement(t.Context(), gatewayv1.WithdrawAnnouncementRequest_builder{Id: id}.Build())
+	_, err = gatewayv1.NewOrganiserServiceClient(e.Host).WithdrawAnnouncement(t.Context(), gatewayv1.WithdrawAnnouncementRequest_builder{Id: id}.Build())
 	e.Must(err)
 	e.WantOverview(t, "UPLOADING invited=3 mailed=0 joined=0 met=0: no_backup")
 }

@@ -23,8 +23,8 @@ type announcement = gatewayv1.PostAnnouncementRequest_builder
 
 func announcementID(n int) string { return fmt.Sprintf("%032x", n) }
 
-func (e *event) announcer() gatewayv1.AnnouncementServiceClient {
-	return gatewayv1.NewAnnouncementServiceClient(e.Organiser(e.T))
+func (e *event) announcer() gatewayv1.OrganiserServiceClient {
+	return gatewayv1.NewOrganiserServiceClient(e.Organiser(e.T))
 }
 
 func (e *event) announce(n int, a announcement) (*gatewayv1.Announcement, error) {

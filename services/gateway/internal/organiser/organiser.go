@@ -37,6 +37,20 @@ type API struct {
 	announce *live.Announcer
 }
 
+// organiserService assembles OrganiserService from three handlers.
+type organiserService struct {
+	gatewayv1.UnsafeOrganiserServiceServer
+	*live.Announcer
+	*guestCalls
+	*mailCalls
+}
+
+// Embedded fields need distinct names.
+type (
+	guestCalls = guests.Handler
+	mailCalls  = mailings.Handler
+)
+
 // New returns an API.
 func New(o Options) *API {
 	return &API{
@@ -59,7 +73,7 @@ func (h *API) Register(s grpc.ServiceRegistrar) {
 	gatewayv1.RegisterImportServiceServer(s, h.Guests)
 	gatewayv1.RegisterDirectoryServiceServer(s, h.Guests)
 	gatewayv1.RegisterMailServiceServer(s, h.mailings)
-	gatewayv1.RegisterAnnouncementServiceServer(s, h.announce)
+	gatewayv1.RegisterOrganiserServiceServer(s, organiserService{Announcer: h.announce, guestCalls: h.Guests, mailCalls: h.mailings})
 	gatewayv1.RegisterWallServiceServer(s, h.wall)
 }
 

@@ -176,7 +176,7 @@ func TestCorrectName(t *testing.T) {
 	app := e.RedeemInApp(ana.GetLink())
 	app.Publish("Annie")
 	correct := func(id, was, name string) error {
-		_, err := gatewayv1.NewGuestServiceClient(desk).CorrectName(t.Context(), gatewayv1.CorrectNameRequest_builder{Id: id, Was: was, Name: name}.Build())
+		_, err := gatewayv1.NewOrganiserServiceClient(desk).CorrectName(t.Context(), gatewayv1.CorrectNameRequest_builder{Id: id, Was: was, Name: name}.Build())
 		return err
 	}
 	for range 2 {
@@ -216,7 +216,7 @@ func TestCorrectedNameStaysErased(t *testing.T) {
 	e.ImportList("*", "Order,Name\nH1,Ana Sliva\nH2,Ben Okri\n", options)
 	ana := e.Guest("ana")
 	phone := e.RedeemOnNewPhone(ana.GetLink())
-	_, err := gatewayv1.NewGuestServiceClient(e.OperatorWith(t, "support")).CorrectName(t.Context(),
+	_, err := gatewayv1.NewOrganiserServiceClient(e.OperatorWith(t, "support")).CorrectName(t.Context(),
 		gatewayv1.CorrectNameRequest_builder{Id: ana.GetId(), Was: "Ana Sliva", Name: "Ana Silva"}.Build())
 	e.Must(err)
 	e.Must(phone.Session.EraseMe(t.Context()))

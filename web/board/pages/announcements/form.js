@@ -12,7 +12,7 @@ import { actions, announce } from "../../parts.js";
 
 /** @typedef {{ text: string, later: boolean, time: string, onWall: boolean }} Values */
 
-export const source = "AnnouncementService/ListAnnouncements";
+export const source = "OrganiserService/ListAnnouncements";
 const maxLength = 280;
 /** The text may name people, so the draft lasts only as long as the tab, like a guest's details. */
 const draftName = "guest announcement";
@@ -65,7 +65,7 @@ export function announcementForm({ api, store, operator: { games } }) {
 	async function post() {
 		const { text, later, time, onWall } = values(), sent = id, dueMs = later ? await instantOf(time) : 0;
 		if (Number.isNaN(dueMs)) throw new FieldErrors({ time: words.noTime });
-		const { announcement } = await api.call("AnnouncementService/PostAnnouncement", { id: sent, text, dueMs: String(dueMs), onWall }, AbortSignal.timeout(15_000));
+		const { announcement } = await api.call("OrganiserService/PostAnnouncement", { id: sent, text, dueMs: String(dueMs), onWall }, AbortSignal.timeout(15_000));
 		if (id === sent) show(empty); // otherwise the organiser is already writing the next one
 		if (announcement) announce(announcement.pending ? words.scheduled({ time: formatTime(announcement.dueMs, "medium") }) : words.posted);
 		await store.refresh([source]);

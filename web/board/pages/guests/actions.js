@@ -41,12 +41,12 @@ export const deletionWarnings = mailed => [mailed ? words.delete.mailed({ n: mai
  * @returns {Promise<(() => Promise<void>) | undefined>} the function that deletes them, if the organiser agrees
  */
 export async function confirmDeletion(api, selection, name) {
-	const plan = await api.call("GuestService/DeleteGuests", { selection, dryRun: true }).catch(error => { throw new Error(explain(error)); });
+	const plan = await api.call("OrganiserService/DeleteGuests", { selection, dryRun: true }).catch(error => { throw new Error(explain(error)); });
 	const report = (/** @type {typeof plan} */ { deleted, joined }) => announce([words.delete.done({ n: deleted }), ...ifAny(words.delete.joined, joined)].join(" "));
 	if (!plan.deleted) return async () => report(plan); // they have just joined, or someone else has deleted them
 	const title = name ? words.delete.titleOne({ name }) : words.delete.title({ n: plan.deleted });
 	if (!await confirmDanger(title, [...deletionWarnings(plan.mailed), ...ifAny(words.delete.joined, plan.joined)], words.delete.yes, words.goBack)) return;
-	return () => api.call("GuestService/DeleteGuests", { selection, atMost: plan.deleted }).then(report, error => {
+	return () => api.call("OrganiserService/DeleteGuests", { selection, atMost: plan.deleted }).then(report, error => {
 		throw error instanceof Refused && error.reason === "STALE" ? new Error(words.delete.grown) : error;
 	});
 }

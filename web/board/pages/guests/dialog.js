@@ -146,7 +146,7 @@ export function guestDialog({ api, store, operator, may }, guest) {
 				offer(await findSamePerson(typed(), async query => (await api.call("GuestService/ListGuests", { selection: { query } })).guests));
 				if (offered) return;
 			}
-			if (guest && hasJoined()) await api.call("GuestService/CorrectName", { id: guest.id, name: typed().name, was: was.name });
+			if (guest && hasJoined()) await api.call("OrganiserService/CorrectName", { id: guest.id, name: typed().name, was: was.name });
 			else if (guest) await api.call("GuestService/EditGuest", { id: guest.id, attendee: typed(), was, keepLink: keepLink.get() });
 			else await api.call("GuestService/AddGuest", { attendee: typed() });
 			announce(guest ? shared.saved : words.added({ name: typed().name.trim() || typed().email.trim() }));

@@ -34,11 +34,11 @@ export function undoBar({ api, store }, result, reload) {
 	async function undo() {
 		const { startedMs, list = "" } = latest() ?? {};
 		try {
-			const plan = await api.call("GuestService/UndoImport", { startedMs, dryRun: true });
+			const plan = await api.call("OrganiserService/UndoImport", { startedMs, dryRun: true });
 			if (!await confirmDanger(words.title({ list }), describe(plan), words.yes, guestWords.goBack)) return;
 			undoing = true;
 			render();
-			report(await api.call("GuestService/UndoImport", { startedMs }));
+			report(await api.call("OrganiserService/UndoImport", { startedMs }));
 		} catch (error) {
 			throw new Error(error instanceof Refused && error.reason === "STALE" ? words.stale : explain(error));
 		} finally {

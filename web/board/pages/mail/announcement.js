@@ -50,7 +50,7 @@ export function announcementCard({ api, store }) {
 	}
 
 	async function plan() {
-		const mine = ++turn, outcome = await api.call("MailService/MailAnnouncement", { ...request(), dryRun: true }).then(plan => ({ plan }), error => ({ error }));
+		const mine = ++turn, outcome = await api.call("OrganiserService/MailAnnouncement", { ...request(), dryRun: true }).then(plan => ({ plan }), error => ({ error }));
 		if (mine !== turn) return;
 		result = outcome;
 		render();
@@ -59,9 +59,9 @@ export function announcementCard({ api, store }) {
 	async function start() {
 		failure.replaceChildren();
 		try {
-			const chosen = request(), latest = await api.call("MailService/MailAnnouncement", { ...chosen, dryRun: true });
+			const chosen = request(), latest = await api.call("OrganiserService/MailAnnouncement", { ...chosen, dryRun: true });
 			if (!await confirmPlan(latest, "announcement", replacesPaused(mailing()))) return;
-			await api.call("MailService/MailAnnouncement", chosen);
+			await api.call("OrganiserService/MailAnnouncement", chosen);
 			await store.refresh();
 			document.querySelector("main")?.focus();
 		} catch (error) {
@@ -70,7 +70,7 @@ export function announcementCard({ api, store }) {
 	}
 
 	function renderChoices() {
-		const all = store.get("AnnouncementService/ListAnnouncements")?.announcements ?? [], lists = store.get("GuestService/ListGuestLists")?.lists ?? [];
+		const all = store.get("OrganiserService/ListAnnouncements")?.announcements ?? [], lists = store.get("GuestService/ListGuestLists")?.lists ?? [];
 		if (!linked && !all.some(one => one.id === id)) id = (all.find(one => !one.pending) ?? all[0])?.id ?? "";
 		setOptions(which, all.map(one => [one.id, one.text.replace(/\s+/g, " ")]), id);
 		whichField.element.hidden = all.every(one => one.id === id);
@@ -99,7 +99,7 @@ export function announcementCard({ api, store }) {
 		fold.element.hidden = !id || !setup()?.server?.address;
 		fold.openIf(!!linked || !!selected || setup()?.problem?.code === "event_closed");
 		if (fold.element.hidden || !fold.element.open) return;
-		const key = JSON.stringify([request(), mailing()?.state, mailing()?.startedMs, store.get("AnnouncementService/ListAnnouncements")]);
+		const key = JSON.stringify([request(), mailing()?.state, mailing()?.startedMs, store.get("OrganiserService/ListAnnouncements")]);
 		if (key !== planned) void plan();
 		planned = key;
 		renderPlan();

@@ -51,7 +51,7 @@ func (h *Handler) deleteAll(ctx context.Context, d deletion, dryRun bool) (count
 	return counts, nil
 }
 
-// DeleteGuests implements GuestService.
+// DeleteGuests implements OrganiserService.
 func (h *Handler) DeleteGuests(ctx context.Context, req *gatewayv1.DeleteGuestsRequest) (*gatewayv1.DeleteGuestsResponse, error) {
 	if !req.HasSelection() {
 		return nil, serve.Malformed("selection", errors.New("missing: want a selection, which is empty for everyone"))

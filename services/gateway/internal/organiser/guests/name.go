@@ -15,7 +15,7 @@ import (
 	"pinfold/services/gateway/internal/core/invitation"
 )
 
-// CorrectName implements GuestService.
+// CorrectName implements OrganiserService.
 func (h *Handler) CorrectName(ctx context.Context, req *gatewayv1.CorrectNameRequest) (*gatewayv1.CorrectNameResponse, error) {
 	var id vault.InvitationID
 	if err := id.UnmarshalText([]byte(req.GetId())); err != nil {

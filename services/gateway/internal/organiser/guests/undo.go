@@ -39,7 +39,7 @@ func (h *Handler) importState() (importing bool, latest *gatewayv1.LatestImport,
 	return holder != "" && holder != undoHolder, latest, guestlist.Error(err)
 }
 
-// UndoImport implements GuestService.
+// UndoImport implements OrganiserService.
 func (h *Handler) UndoImport(ctx context.Context, req *gatewayv1.UndoImportRequest) (*gatewayv1.UndoImportResponse, error) {
 	if req.GetStartedMs() <= 0 {
 		return nil, serve.Malformed("started_ms", errors.New("missing: want the value of latest_import from ListGuestLists"))

@@ -32,13 +32,10 @@ const (
 
 var errID = serve.Malformed("id", errors.New("want 32 lower-case hex digits"))
 
-// Announcer implements AnnouncementService.
-type Announcer struct {
-	gatewayv1.UnsafeAnnouncementServiceServer
-	*core.App
-}
+// Announcer lists, posts and withdraws announcements.
+type Announcer struct{ *core.App }
 
-// ListAnnouncements implements AnnouncementService.
+// ListAnnouncements implements OrganiserService.
 func (h *Announcer) ListAnnouncements(context.Context, *gatewayv1.ListAnnouncementsRequest) (*gatewayv1.ListAnnouncementsResponse, error) {
 	if err := h.Vault.Fresh(0); err != nil {
 		return nil, rpcerr.FromVault(err)
@@ -58,7 +55,7 @@ func (h *Announcer) message(a announcementstore.Announcement) *gatewayv1.Announc
 	return gatewayv1.Announcement_builder{Id: a.ID, Text: a.Text, DueMs: int64(a.Due), OnWall: a.OnWall, Pending: a.Pending(h.Now())}.Build()
 }
 
-// PostAnnouncement implements AnnouncementService.
+// PostAnnouncement implements OrganiserService.
 func (h *Announcer) PostAnnouncement(ctx context.Context, req *gatewayv1.PostAnnouncementRequest) (*gatewayv1.PostAnnouncementResponse, error) {
 	if !announcementstore.ValidID(req.GetId()) {
 		return nil, errID
@@ -85,7 +82,7 @@ func (h *Announcer) PostAnnouncement(ctx context.Context, req *gatewayv1.PostAnn
 	return gatewayv1.PostAnnouncementResponse_builder{Announcement: h.message(stored)}.Build(), nil
 }
 
-// WithdrawAnnouncement implements AnnouncementService.
+// WithdrawAnnouncement implements OrganiserService.
 func (h *Announcer) WithdrawAnnouncement(
 	ctx context.Context, req *gatewayv1.WithdrawAnnouncementRequest,
 ) (*gatewayv1.WithdrawAnnouncementResponse, error) {

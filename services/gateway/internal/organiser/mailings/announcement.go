@@ -26,7 +26,7 @@ var (
 	errPending   = notice.Notice{Code: "announcement_pending", Text: "The announcement is scheduled. Mail it once it has appeared."}
 )
 
-// MailAnnouncement implements MailService.
+// MailAnnouncement implements OrganiserService.
 func (h *Handler) MailAnnouncement(ctx context.Context, req *gatewayv1.MailAnnouncementRequest) (*gatewayv1.MailingPlan, error) {
 	if !announcementstore.ValidID(req.GetAnnouncement()) {
 		return nil, guestlist.BadField("announcement", "%.40q: want an id from ListAnnouncements", req.GetAnnouncement())
