@@ -284,6 +284,9 @@ cards: ## Measure a page of friends under load, and a key rotation (CARDS)
 watchers: ## Measure the memory and latency of watches against a bare relay (VIEWERS, TAPS per second)
 	$(RUN) 'Test(Update)?Watchers$$' -tags long -timeout 60m ./cmd/test/perf -viewers $(VIEWERS) -taps $(TAPS)
 
+announce: ## Measure an announcement to open apps (VIEWERS, TAPS)
+	$(RUN) 'TestAnnouncement$$' -tags long -timeout 30m ./cmd/test/perf -viewers $(VIEWERS) -taps $(TAPS)
+
 hour: ## Watch the demo on three screen sizes, print memory use, save pictures in build/hour (HOUR_TIMES, HOUR_PAGES)
 	mkdir -p build/hour
 	$(RUN) TestHour -tags browser -timeout 90m ./cmd/test/browser -hour $(CURDIR)/build/hour -hour-times $(HOUR_TIMES) -hour-pages $(HOUR_PAGES)

@@ -152,6 +152,8 @@ export function listView(board) {
 	}
 
 	closed.hidden = exportList.hidden = mail.hidden = true;
+	// The next steps after an import are outdated once the organiser has gone on to another page.
+	addEventListener("hashchange", () => location.hash.startsWith(pageURL("guests")) || result.replaceChildren(), { signal: board.operator.ended });
 	return {
 		element: make("div", {}, pageHeader(words.title, exportList, add, importList, mail),
 			make("div", { className: "stack" }, failure, closed, leftoverImport(board), result, undo.element, importing.element, working.element, empty, full)),

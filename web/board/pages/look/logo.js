@@ -35,7 +35,7 @@ export function logoCard(look) {
 	});
 
 	return {
-		element: card(words.logo, picture.element, hasName.element, make("small", {}, words.logoHint)),
+		element: card(words.logo, picture.element, make("small", {}, words.logoHint), hasName.element),
 		render() {
 			const chosen = unsaved.get("logo");
 			if (!chosen && !saving) box.checked = !!brand.logoHasName;
