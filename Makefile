@@ -134,11 +134,12 @@ servers-test: ## Test behind nginx and Caddy, ACME against Pebble, and cosigning
 SEQUENTIAL := . ./art ./art/enamel ./firmware/test/% ./internal/domain/fact ./internal/domain/kv \
 	./internal/domain/ranking ./internal/domain/roster ./internal/domain/rules ./internal/domain/statement ./internal/input/table \
 	./internal/input/text ./internal/input/typed ./internal/organiser/attendees% ./internal/organiser/letter \
-	./internal/organiser/report ./internal/organiser/rulesfile ./internal/organiser/sheets ./internal/organiser/slips \
+	./internal/organiser/report ./internal/organiser/rulesfile ./internal/organiser/sheets ./internal/organiser/slips ./internal/organiser/surname \
 	./internal/proof/evidence ./internal/proof/merkle ./internal/social/badge ./internal/social/card ./internal/testkit/qrtest \
 	./proto/% ./services/gateway ./services/rewards ./services/steps ./services/tap
-# These run programs or a whole gateway. race-all covers them and SYSTEM.
-WHOLE := ./docs ./examples/% $(addprefix ./services/gateway/internal/,attendee desk organiser)
+# These run programs or a whole gateway, or compute for long. race-all covers them and SYSTEM.
+WHOLE := ./audit ./crowd ./docs ./examples/% ./internal/organiser/brand \
+	$(addprefix ./services/gateway/internal/,attendee desk organiser organiser/files)
 
 race: ## Test the concurrent library packages with the race detector
 	GORACE=atexit_sleep_ms=0 go test $(QUICK) -race -count 1 -timeout 30m -p $$(($(CORES) + 1)) \
