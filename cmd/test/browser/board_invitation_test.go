@@ -4,9 +4,9 @@ package browser
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -56,14 +56,15 @@ func (e invitedEvent) desk(width int64, roles ...string) officer {
 	return signInDesk(e.browser, e.t, e.url+"/board#token="+e.OperatorToken(e.t, roles...), width)
 }
 
-// wantTexts checks the text of every visible element that matches the selector. For a form control, that is its value.
+// wantTexts waits until the visible elements that match the selector have these texts or values.
 func (v visitor) wantTexts(selector string, want ...string) {
 	v.Helper()
-	got := evaluate[[]string](v.window, fmt.Sprintf(`[...document.querySelectorAll(%q)].filter(e => e.checkVisibility())
-		.map(e => e.matches("input, select") ? e.value : e.innerText)`, selector))
-	if !slices.Equal(got, want) {
-		v.Errorf("%s: got %q, want %q", selector, got, want)
+	texts, err := json.Marshal(append([]string{}, want...))
+	if err != nil {
+		v.Fatal(err)
 	}
+	v.until(fmt.Sprintf(`JSON.stringify([...document.querySelectorAll(%q)].filter(e => e.checkVisibility())
+		.map(e => e.matches("input, select") ? e.value : e.innerText)) === JSON.stringify(%s)`, selector, texts))
 }
 
 // TestBoardInvitations follows two namesakes from their invitations to a recovery by name, with a desk on a phone.

@@ -101,8 +101,8 @@ func (h *Handler) mailState(joinable bool) (inviting, paused bool, err error) {
 		m = m.GetNested()
 		if a, err := announcementstore.Get(h.Vault, m.GetAnnouncement()); errors.Is(err, vault.ErrRetry) {
 			return false, false, err
-		} else if err != nil || a.Withdrawn { // which ends its mailing
-			return false, false, nil
+		} else if err != nil || a.Withdrawn {
+			return false, false, nil //nolint:nilerr // the mailing of a missing or withdrawn announcement has ended
 		}
 	} else if !joinable {
 		return false, false, nil
