@@ -116,11 +116,11 @@ compat: ## Check the protobuf and Go APIs against every release
 	set -e; for release in $(RELEASES); do tools/check-api $$release; done
 
 # These take longest, or repeat a journey in other conditions.
-SLOW_BROWSER := TestOwnEvent|TestBoardTwoGateways|TestCompanion(Keepsake|Recovery|LayoutShift|Conditions|LargeText|FilteringProxy)
+SLOW_BROWSER := TestOwnEvent|TestBoardTwoGateways|TestCompanionKeepsake|TestCompanionRecovery|TestCompanionLayoutShift|TestCompanionConditions|TestCompanionLargeText|TestCompanionFilteringProxy
 
 browser-test: ## Test the pages in Chromium, and the main journey with WebKit
 	go test $(QUICK) -tags browser -timeout 30m -count 1 ./web
-	$(RUN) 'TestBrowser|TestCompanion|TestAccessible|TestKeyboard|TestAway|TestBoard|TestOwnEvent|TestEventsAtOneAddress' \
+	$(RUN) 'TestBrowser|TestCompanion|TestAccessible|TestKeyboard|TestAway|TestBoard|TestEventsAtOneAddress' \
 		-skip 'TestCompanionFaults|$(SLOW_BROWSER)' $(QUICK) -tags browser -timeout 30m -parallel $$(($(CORES) + 1)) ./cmd/test/browser
 	$(RUN) TestBrowserStorage $(QUICK) -tags browser ./cmd/test/compat
 
