@@ -154,7 +154,7 @@ func TestBoardLook(t *testing.T) {
 	o.servesBrand(`b.teams.length === 5`)
 	o.pressesLabel("Remove: the team Acme")
 	o.clicks("Save teams")
-	o.reads("Acme is removed, and 1 member who has joined loses its pin")
+	o.reads("Acme is removed, and 1 member who has joined loses the team’s pin")
 	o.savePage("look-loss")
 	o.clicks("Save anyway")
 	o.servesBrand(`b.teams.length === 4`)

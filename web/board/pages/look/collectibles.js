@@ -47,7 +47,7 @@ export function collectiblesCard(look) {
 
 	return {
 		element: foldedCard(words.collectibles, make("p", { className: "quiet" }, words.collectiblesHint), grid, panels,
-			make("a", { href: pageURL("rules"), className: "onward" }, words.editCollectibles)),
+			make("a", { href: pageURL("rules"), className: "onward" }, words.editCollectibles)).element,
 		render,
 	};
 }

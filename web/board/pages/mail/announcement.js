@@ -6,7 +6,7 @@ import mailWords from "../../../words/board/mail.js";
 import { field } from "../../field.js";
 import { actions, callout } from "../../parts.js";
 import { confirmPlan, replacesPaused } from "./confirm.js";
-import { foldedCard } from "./fold.js";
+import { foldedCard } from "../../folded.js";
 import { errorCallout, mailCallout } from "./notices.js";
 import { drawAnnouncement } from "./preview.js";
 import { parseSelection } from "./selection.js";

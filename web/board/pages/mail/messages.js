@@ -7,7 +7,7 @@ import mailWords from "../../../words/board/mail.js";
 import { editor } from "../../editor.js";
 import { field, FieldErrors, select } from "../../field.js";
 import { actions, callout, more, pageURL } from "../../parts.js";
-import { foldedCard } from "./fold.js";
+import { foldedCard } from "../../folded.js";
 import { errorCallout, inOwnWords } from "./notices.js";
 import { drawSample } from "./preview.js";
 

@@ -6,7 +6,7 @@ import words from "../../../words/board/mail.js";
 import { editor } from "../../editor.js";
 import { field, FieldErrors, parseCount, showFieldErrors } from "../../field.js";
 import { actions, announce, callout, linkButton, more, pageURL, progress, technical } from "../../parts.js";
-import { foldedCard } from "./fold.js";
+import { foldedCard } from "../../folded.js";
 import { errorCallout, fieldAtFault, inOwnWords, mailCallout, noticeText } from "./notices.js";
 
 /** @typedef {import("../../../lib/messages.js").MailSetup} MailSetup */

@@ -48,7 +48,7 @@ export function rulesForm(board) {
 	/** @param {...(keyof typeof fields)} names */
 	const row = (...names) => make("div", { className: "field-row" }, ...names.map(name => fields[name].element));
 	const quiet = (/** @type {string} */ text) => make("p", { className: "quiet" }, text);
-	const more = foldedCard(words.more, row("stepGoal", "graceHours"), fields.qrTaps.element);
+	const more = foldedCard(words.more, row("stepGoal", "graceHours"), fields.qrTaps.element).element;
 	const times = folded(words.times, row("openingTime", "closingTime"));
 	/** Opens the section that has a field. @param {string} name */
 	const reveal = name => fields[/** @type {keyof typeof fields} */ (name)]?.element.closest("details")?.setAttribute("open", "");
@@ -57,7 +57,7 @@ export function rulesForm(board) {
 		layout: [
 			card(words.event, fields.name.element, row("firstDay", "lastDay"), times, fields.timeZone.element, zones),
 			card(words.medals, quiet(words.aboutMedals), row("bronze", "silver", "gold")),
-			foldedCard(words.labels.collectibles, row("starterCollectibles", "friendsPerCollectible"), quiet(words.aboutCollectibles), collectibles.element),
+			foldedCard(words.labels.collectibles, row("starterCollectibles", "friendsPerCollectible"), quiet(words.aboutCollectibles), collectibles.element).element,
 			more,
 		],
 		/** Follows the values: a time is never folded away, and the browser's zone is offered if it is another. */
