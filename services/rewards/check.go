@@ -9,6 +9,7 @@ import (
 	"pinfold/internal/domain/kv"
 	"pinfold/internal/domain/ranking"
 	"pinfold/internal/domain/roster"
+	"pinfold/services/rewards/trading"
 )
 
 // maxFindings bounds what Check reports of a view that is broken all over.
@@ -24,6 +25,7 @@ const maxFindings = 100
 //  4. The leaderboard contains exactly the wearers who have a friend and are not erased. The histogram of friend counts, from which ranks
 //     are computed, counts the same wearers.
 //  5. The totals equal the sums over all wearers' records.
+//  6. The invariants of [trading.Check] hold.
 func Check(r kv.Reader) error {
 	c := checker{r: r, ranking: ranking.NewChecker(r, ranks, counts)}
 	c.checkSports()
@@ -37,7 +39,7 @@ func Check(r kv.Reader) error {
 	if got := totalsOf(r); got != c.sum {
 		c.failf("totals: stored as %v, but the records add up to %v", got, c.sum)
 	}
-	return errors.Join(c.errs...)
+	return errors.Join(append(c.errs, trading.Check(r))...)
 }
 
 // checker holds what the records add up to.

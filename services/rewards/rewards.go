@@ -12,6 +12,7 @@ import (
 	"pinfold/internal/domain/kv"
 	"pinfold/internal/domain/roster"
 	"pinfold/internal/domain/rules"
+	"pinfold/services/rewards/trading"
 )
 
 // Core is the fold of the rewards service. The zero value is ready to use, and all state is in the view. The fold follows these rules:
@@ -36,6 +37,7 @@ import (
 //     sport if their IDs are equal.
 //  9. A wearer's collection is complete if they hold the background of every sport in the rules. The fold updates this status only during
 //     an award check or when it revokes one of the wearer's awards, and uses the rules in force at that time.
+//  10. Package [trading] folds the ownership of trading pins. Its derived facts come after the awards of the same cause.
 type Core struct{}
 
 // Name returns the name of the service, "rewards".
@@ -47,9 +49,9 @@ func (Core) ActsOn() []fact.Family { return []fact.Family{fact.Friendship, fact.
 // Derives returns the family of the facts that the fold derives, [fact.Award].
 func (Core) Derives() fact.Family { return fact.Award }
 
-// Step applies one fact to the view in tx and returns a derived fact for each award that it grants. It returns at most 256 facts. That
-// limit holds because a fact affects at most two wearers, each wearer can get three medals and one background per sport, and [rules.Check]
-// limits the number of sports.
+// Step applies one fact to the view in tx and returns a derived fact for each award that it grants, followed by those of trading. It returns
+// at most 256 facts. That limit holds because a fact gives awards to at most two wearers, each wearer can get three medals and one
+// background per sport, and [rules.Check] limits the number of sports. Such a fact ends at most two offers.
 func (Core) Step(tx kv.Tx, e fact.Entry) []fact.Fact {
 	s := step{tx: tx, cause: e.Seq, rules: inForce(tx)}
 	switch f := e.Fact.(type) {
@@ -76,7 +78,7 @@ func (Core) Step(tx kv.Tx, e fact.Entry) []fact.Fact {
 			board.Move(tx, f.Wearer, recordOf(tx, f.Wearer).friends, 0)
 		}
 	}
-	return s.facts
+	return append(s.facts, trading.Step(tx, e)...)
 }
 
 // step is one call of Step: what it works with, and what it has derived so far.
@@ -98,6 +100,7 @@ func (s *step) count(w fact.WearerID, change func(friends uint32) uint32) {
 	if !roster.Erased(s.tx, w) {
 		board.Move(s.tx, w, old.friends, rec.friends)
 		s.check(w, &rec)
+		trading.CountFriends(s.tx, w, old.friends, rec.friends)
 	}
 	s.store(w, old, rec)
 }

@@ -16,9 +16,9 @@ const (
 	Clock      Family = "time"       // updates of the log's time, and restores; appended by gateways, with fencing
 	Tap        Family = "tap"        // halves, and commands that end or block friendships; appended by gateways
 	Step       Family = "step"       // step reports; appended by gateways
-	Wearer     Family = "wearer"     // background choices and award revocations; appended by gateways
+	Wearer     Family = "wearer"     // background choices, award revocations and trading commands; appended by gateways
 	Friendship Family = "friendship" // formed and ended friendships, and refused halves; derived by the tap service
-	Award      Family = "award"      // unlocked backgrounds and medals; derived by the rewards service
+	Award      Family = "award"      // backgrounds, medals and trading pins; derived by the rewards service
 	Goal       Family = "goal"       // daily step goals that were reached; derived by the steps service
 )
 

@@ -203,7 +203,7 @@ func toProto(f fact.Fact) (*logv1.Fact, error) {
 	case fact.StepGoalReached:
 		b.StepGoalReached = logv1.StepGoalReached_builder{Wearer: f.Wearer[:], Day: int32(f.Day), Steps: f.Steps}.Build()
 	default:
-		return nil, fmt.Errorf("%T is not a fact", f)
+		return tradingToProto(f)
 	}
 	return b.Build(), err
 }
@@ -442,8 +442,7 @@ func (d *decoder) derived(m *logv1.Fact) fact.Fact {
 		p := m.GetStepGoalReached()
 		return fact.StepGoalReached{Wearer: d.wearer("wearer", p.GetWearer()), Day: fact.Day(p.GetDay()), Steps: p.GetSteps()}
 	default:
-		d.fail("no decoder for fact %v", m.WhichFact())
-		return fact.TimePassed{}
+		return d.trading(m)
 	}
 }
 

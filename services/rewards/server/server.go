@@ -22,9 +22,10 @@ func Run(ctx context.Context, c serve.Config) error {
 	return serve.RunFold(ctx, c, rewards.Core{}, Register)
 }
 
-// Register registers the gRPC service RewardsService with s. Its handlers read the view of the runner r, whose fold must be [rewards.Core].
+// Register registers RewardsService and OwnershipService with s. Their handlers read the view of r, whose fold must be [rewards.Core].
 func Register(s grpc.ServiceRegistrar, r *fold.Runner) {
 	rewardsv1.RegisterRewardsServiceServer(s, &api{runner: r})
+	rewardsv1.RegisterOwnershipServiceServer(s, &ownership{runner: r})
 }
 
 // api serves RewardsService.

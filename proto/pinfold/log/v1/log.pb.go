@@ -624,6 +624,51 @@ func (x *Fact) GetAwardRevoked() *AwardRevoked {
 	return nil
 }
 
+func (x *Fact) GetEditionsAdopted() *EditionsAdopted {
+	if x != nil {
+		if x, ok := x.xxx_hidden_Fact.(*fact_EditionsAdopted); ok {
+			return x.EditionsAdopted
+		}
+	}
+	return nil
+}
+
+func (x *Fact) GetPackOpened() *PackOpened {
+	if x != nil {
+		if x, ok := x.xxx_hidden_Fact.(*fact_PackOpened); ok {
+			return x.PackOpened
+		}
+	}
+	return nil
+}
+
+func (x *Fact) GetPlaceVisited() *PlaceVisited {
+	if x != nil {
+		if x, ok := x.xxx_hidden_Fact.(*fact_PlaceVisited); ok {
+			return x.PlaceVisited
+		}
+	}
+	return nil
+}
+
+func (x *Fact) GetCopyOffered() *CopyOffered {
+	if x != nil {
+		if x, ok := x.xxx_hidden_Fact.(*fact_CopyOffered); ok {
+			return x.CopyOffered
+		}
+	}
+	return nil
+}
+
+func (x *Fact) GetOfferAnswered() *OfferAnswered {
+	if x != nil {
+		if x, ok := x.xxx_hidden_Fact.(*fact_OfferAnswered); ok {
+			return x.OfferAnswered
+		}
+	}
+	return nil
+}
+
 func (x *Fact) GetFriendshipFormed() *FriendshipFormed {
 	if x != nil {
 		if x, ok := x.xxx_hidden_Fact.(*fact_FriendshipFormed); ok {
@@ -664,6 +709,42 @@ func (x *Fact) GetMedalAwarded() *MedalAwarded {
 	if x != nil {
 		if x, ok := x.xxx_hidden_Fact.(*fact_MedalAwarded); ok {
 			return x.MedalAwarded
+		}
+	}
+	return nil
+}
+
+func (x *Fact) GetCopyIssued() *CopyIssued {
+	if x != nil {
+		if x, ok := x.xxx_hidden_Fact.(*fact_CopyIssued); ok {
+			return x.CopyIssued
+		}
+	}
+	return nil
+}
+
+func (x *Fact) GetCopiesTraded() *CopiesTraded {
+	if x != nil {
+		if x, ok := x.xxx_hidden_Fact.(*fact_CopiesTraded); ok {
+			return x.CopiesTraded
+		}
+	}
+	return nil
+}
+
+func (x *Fact) GetOfferEnded() *OfferEnded {
+	if x != nil {
+		if x, ok := x.xxx_hidden_Fact.(*fact_OfferEnded); ok {
+			return x.OfferEnded
+		}
+	}
+	return nil
+}
+
+func (x *Fact) GetTradeRefused() *TradeRefused {
+	if x != nil {
+		if x, ok := x.xxx_hidden_Fact.(*fact_TradeRefused); ok {
+			return x.TradeRefused
 		}
 	}
 	return nil
@@ -818,6 +899,46 @@ func (x *Fact) SetAwardRevoked(v *AwardRevoked) {
 	x.xxx_hidden_Fact = &fact_AwardRevoked{v}
 }
 
+func (x *Fact) SetEditionsAdopted(v *EditionsAdopted) {
+	if v == nil {
+		x.xxx_hidden_Fact = nil
+		return
+	}
+	x.xxx_hidden_Fact = &fact_EditionsAdopted{v}
+}
+
+func (x *Fact) SetPackOpened(v *PackOpened) {
+	if v == nil {
+		x.xxx_hidden_Fact = nil
+		return
+	}
+	x.xxx_hidden_Fact = &fact_PackOpened{v}
+}
+
+func (x *Fact) SetPlaceVisited(v *PlaceVisited) {
+	if v == nil {
+		x.xxx_hidden_Fact = nil
+		return
+	}
+	x.xxx_hidden_Fact = &fact_PlaceVisited{v}
+}
+
+func (x *Fact) SetCopyOffered(v *CopyOffered) {
+	if v == nil {
+		x.xxx_hidden_Fact = nil
+		return
+	}
+	x.xxx_hidden_Fact = &fact_CopyOffered{v}
+}
+
+func (x *Fact) SetOfferAnswered(v *OfferAnswered) {
+	if v == nil {
+		x.xxx_hidden_Fact = nil
+		return
+	}
+	x.xxx_hidden_Fact = &fact_OfferAnswered{v}
+}
+
 func (x *Fact) SetFriendshipFormed(v *FriendshipFormed) {
 	if v == nil {
 		x.xxx_hidden_Fact = nil
@@ -856,6 +977,38 @@ func (x *Fact) SetMedalAwarded(v *MedalAwarded) {
 		return
 	}
 	x.xxx_hidden_Fact = &fact_MedalAwarded{v}
+}
+
+func (x *Fact) SetCopyIssued(v *CopyIssued) {
+	if v == nil {
+		x.xxx_hidden_Fact = nil
+		return
+	}
+	x.xxx_hidden_Fact = &fact_CopyIssued{v}
+}
+
+func (x *Fact) SetCopiesTraded(v *CopiesTraded) {
+	if v == nil {
+		x.xxx_hidden_Fact = nil
+		return
+	}
+	x.xxx_hidden_Fact = &fact_CopiesTraded{v}
+}
+
+func (x *Fact) SetOfferEnded(v *OfferEnded) {
+	if v == nil {
+		x.xxx_hidden_Fact = nil
+		return
+	}
+	x.xxx_hidden_Fact = &fact_OfferEnded{v}
+}
+
+func (x *Fact) SetTradeRefused(v *TradeRefused) {
+	if v == nil {
+		x.xxx_hidden_Fact = nil
+		return
+	}
+	x.xxx_hidden_Fact = &fact_TradeRefused{v}
 }
 
 func (x *Fact) SetStepGoalReached(v *StepGoalReached) {
@@ -1001,6 +1154,46 @@ func (x *Fact) HasAwardRevoked() bool {
 	return ok
 }
 
+func (x *Fact) HasEditionsAdopted() bool {
+	if x == nil {
+		return false
+	}
+	_, ok := x.xxx_hidden_Fact.(*fact_EditionsAdopted)
+	return ok
+}
+
+func (x *Fact) HasPackOpened() bool {
+	if x == nil {
+		return false
+	}
+	_, ok := x.xxx_hidden_Fact.(*fact_PackOpened)
+	return ok
+}
+
+func (x *Fact) HasPlaceVisited() bool {
+	if x == nil {
+		return false
+	}
+	_, ok := x.xxx_hidden_Fact.(*fact_PlaceVisited)
+	return ok
+}
+
+func (x *Fact) HasCopyOffered() bool {
+	if x == nil {
+		return false
+	}
+	_, ok := x.xxx_hidden_Fact.(*fact_CopyOffered)
+	return ok
+}
+
+func (x *Fact) HasOfferAnswered() bool {
+	if x == nil {
+		return false
+	}
+	_, ok := x.xxx_hidden_Fact.(*fact_OfferAnswered)
+	return ok
+}
+
 func (x *Fact) HasFriendshipFormed() bool {
 	if x == nil {
 		return false
@@ -1038,6 +1231,38 @@ func (x *Fact) HasMedalAwarded() bool {
 		return false
 	}
 	_, ok := x.xxx_hidden_Fact.(*fact_MedalAwarded)
+	return ok
+}
+
+func (x *Fact) HasCopyIssued() bool {
+	if x == nil {
+		return false
+	}
+	_, ok := x.xxx_hidden_Fact.(*fact_CopyIssued)
+	return ok
+}
+
+func (x *Fact) HasCopiesTraded() bool {
+	if x == nil {
+		return false
+	}
+	_, ok := x.xxx_hidden_Fact.(*fact_CopiesTraded)
+	return ok
+}
+
+func (x *Fact) HasOfferEnded() bool {
+	if x == nil {
+		return false
+	}
+	_, ok := x.xxx_hidden_Fact.(*fact_OfferEnded)
+	return ok
+}
+
+func (x *Fact) HasTradeRefused() bool {
+	if x == nil {
+		return false
+	}
+	_, ok := x.xxx_hidden_Fact.(*fact_TradeRefused)
 	return ok
 }
 
@@ -1149,6 +1374,36 @@ func (x *Fact) ClearAwardRevoked() {
 	}
 }
 
+func (x *Fact) ClearEditionsAdopted() {
+	if _, ok := x.xxx_hidden_Fact.(*fact_EditionsAdopted); ok {
+		x.xxx_hidden_Fact = nil
+	}
+}
+
+func (x *Fact) ClearPackOpened() {
+	if _, ok := x.xxx_hidden_Fact.(*fact_PackOpened); ok {
+		x.xxx_hidden_Fact = nil
+	}
+}
+
+func (x *Fact) ClearPlaceVisited() {
+	if _, ok := x.xxx_hidden_Fact.(*fact_PlaceVisited); ok {
+		x.xxx_hidden_Fact = nil
+	}
+}
+
+func (x *Fact) ClearCopyOffered() {
+	if _, ok := x.xxx_hidden_Fact.(*fact_CopyOffered); ok {
+		x.xxx_hidden_Fact = nil
+	}
+}
+
+func (x *Fact) ClearOfferAnswered() {
+	if _, ok := x.xxx_hidden_Fact.(*fact_OfferAnswered); ok {
+		x.xxx_hidden_Fact = nil
+	}
+}
+
 func (x *Fact) ClearFriendshipFormed() {
 	if _, ok := x.xxx_hidden_Fact.(*fact_FriendshipFormed); ok {
 		x.xxx_hidden_Fact = nil
@@ -1179,6 +1434,30 @@ func (x *Fact) ClearMedalAwarded() {
 	}
 }
 
+func (x *Fact) ClearCopyIssued() {
+	if _, ok := x.xxx_hidden_Fact.(*fact_CopyIssued); ok {
+		x.xxx_hidden_Fact = nil
+	}
+}
+
+func (x *Fact) ClearCopiesTraded() {
+	if _, ok := x.xxx_hidden_Fact.(*fact_CopiesTraded); ok {
+		x.xxx_hidden_Fact = nil
+	}
+}
+
+func (x *Fact) ClearOfferEnded() {
+	if _, ok := x.xxx_hidden_Fact.(*fact_OfferEnded); ok {
+		x.xxx_hidden_Fact = nil
+	}
+}
+
+func (x *Fact) ClearTradeRefused() {
+	if _, ok := x.xxx_hidden_Fact.(*fact_TradeRefused); ok {
+		x.xxx_hidden_Fact = nil
+	}
+}
+
 func (x *Fact) ClearStepGoalReached() {
 	if _, ok := x.xxx_hidden_Fact.(*fact_StepGoalReached); ok {
 		x.xxx_hidden_Fact = nil
@@ -1202,11 +1481,20 @@ const Fact_FriendshipRevoked_case case_Fact_Fact = 34
 const Fact_StepsReported_case case_Fact_Fact = 40
 const Fact_BackgroundChosen_case case_Fact_Fact = 50
 const Fact_AwardRevoked_case case_Fact_Fact = 51
+const Fact_EditionsAdopted_case case_Fact_Fact = 52
+const Fact_PackOpened_case case_Fact_Fact = 53
+const Fact_PlaceVisited_case case_Fact_Fact = 54
+const Fact_CopyOffered_case case_Fact_Fact = 55
+const Fact_OfferAnswered_case case_Fact_Fact = 56
 const Fact_FriendshipFormed_case case_Fact_Fact = 60
 const Fact_FriendshipEnded_case case_Fact_Fact = 61
 const Fact_HalfRefused_case case_Fact_Fact = 62
 const Fact_BackgroundUnlocked_case case_Fact_Fact = 70
 const Fact_MedalAwarded_case case_Fact_Fact = 71
+const Fact_CopyIssued_case case_Fact_Fact = 72
+const Fact_CopiesTraded_case case_Fact_Fact = 73
+const Fact_OfferEnded_case case_Fact_Fact = 74
+const Fact_TradeRefused_case case_Fact_Fact = 75
 const Fact_StepGoalReached_case case_Fact_Fact = 80
 
 func (x *Fact) WhichFact() case_Fact_Fact {
@@ -1246,6 +1534,16 @@ func (x *Fact) WhichFact() case_Fact_Fact {
 		return Fact_BackgroundChosen_case
 	case *fact_AwardRevoked:
 		return Fact_AwardRevoked_case
+	case *fact_EditionsAdopted:
+		return Fact_EditionsAdopted_case
+	case *fact_PackOpened:
+		return Fact_PackOpened_case
+	case *fact_PlaceVisited:
+		return Fact_PlaceVisited_case
+	case *fact_CopyOffered:
+		return Fact_CopyOffered_case
+	case *fact_OfferAnswered:
+		return Fact_OfferAnswered_case
 	case *fact_FriendshipFormed:
 		return Fact_FriendshipFormed_case
 	case *fact_FriendshipEnded:
@@ -1256,6 +1554,14 @@ func (x *Fact) WhichFact() case_Fact_Fact {
 		return Fact_BackgroundUnlocked_case
 	case *fact_MedalAwarded:
 		return Fact_MedalAwarded_case
+	case *fact_CopyIssued:
+		return Fact_CopyIssued_case
+	case *fact_CopiesTraded:
+		return Fact_CopiesTraded_case
+	case *fact_OfferEnded:
+		return Fact_OfferEnded_case
+	case *fact_TradeRefused:
+		return Fact_TradeRefused_case
 	case *fact_StepGoalReached:
 		return Fact_StepGoalReached_case
 	default:
@@ -1308,6 +1614,16 @@ type Fact_builder struct {
 	BackgroundChosen *BackgroundChosen
 	// An operator revoked an award. This fact belongs to the `wearer` family.
 	AwardRevoked *AwardRevoked
+	// An organiser set the rules of trading. This fact belongs to the `wearer` family.
+	EditionsAdopted *EditionsAdopted
+	// A wearer opened a pack. This fact belongs to the `wearer` family.
+	PackOpened *PackOpened
+	// A wearer scanned the sign of a place. This fact belongs to the `wearer` family.
+	PlaceVisited *PlaceVisited
+	// A wearer offered a trading pin to a friend. This fact belongs to the `wearer` family.
+	CopyOffered *CopyOffered
+	// A wearer accepted, declined or withdrew an offer. This fact belongs to the `wearer` family.
+	OfferAnswered *OfferAnswered
 	// Two wearers became friends. This fact belongs to the `friendship` family.
 	FriendshipFormed *FriendshipFormed
 	// A friendship ended. This fact belongs to the `friendship` family.
@@ -1318,6 +1634,14 @@ type Fact_builder struct {
 	BackgroundUnlocked *BackgroundUnlocked
 	// A wearer earned a medal. This fact belongs to the `award` family.
 	MedalAwarded *MedalAwarded
+	// A wearer received a new trading pin. This fact belongs to the `award` family.
+	CopyIssued *CopyIssued
+	// Two wearers completed a trade. This fact belongs to the `award` family.
+	CopiesTraded *CopiesTraded
+	// An offer ended without a trade. This fact belongs to the `award` family.
+	OfferEnded *OfferEnded
+	// The rewards service refused a trading command. This fact belongs to the `award` family.
+	TradeRefused *TradeRefused
 	// A wearer reached the daily step goal. This fact belongs to the `goal` family.
 	StepGoalReached *StepGoalReached
 	// -- end of xxx_hidden_Fact
@@ -1378,6 +1702,21 @@ func (b0 Fact_builder) Build() *Fact {
 	if b.AwardRevoked != nil {
 		x.xxx_hidden_Fact = &fact_AwardRevoked{b.AwardRevoked}
 	}
+	if b.EditionsAdopted != nil {
+		x.xxx_hidden_Fact = &fact_EditionsAdopted{b.EditionsAdopted}
+	}
+	if b.PackOpened != nil {
+		x.xxx_hidden_Fact = &fact_PackOpened{b.PackOpened}
+	}
+	if b.PlaceVisited != nil {
+		x.xxx_hidden_Fact = &fact_PlaceVisited{b.PlaceVisited}
+	}
+	if b.CopyOffered != nil {
+		x.xxx_hidden_Fact = &fact_CopyOffered{b.CopyOffered}
+	}
+	if b.OfferAnswered != nil {
+		x.xxx_hidden_Fact = &fact_OfferAnswered{b.OfferAnswered}
+	}
 	if b.FriendshipFormed != nil {
 		x.xxx_hidden_Fact = &fact_FriendshipFormed{b.FriendshipFormed}
 	}
@@ -1392,6 +1731,18 @@ func (b0 Fact_builder) Build() *Fact {
 	}
 	if b.MedalAwarded != nil {
 		x.xxx_hidden_Fact = &fact_MedalAwarded{b.MedalAwarded}
+	}
+	if b.CopyIssued != nil {
+		x.xxx_hidden_Fact = &fact_CopyIssued{b.CopyIssued}
+	}
+	if b.CopiesTraded != nil {
+		x.xxx_hidden_Fact = &fact_CopiesTraded{b.CopiesTraded}
+	}
+	if b.OfferEnded != nil {
+		x.xxx_hidden_Fact = &fact_OfferEnded{b.OfferEnded}
+	}
+	if b.TradeRefused != nil {
+		x.xxx_hidden_Fact = &fact_TradeRefused{b.TradeRefused}
 	}
 	if b.StepGoalReached != nil {
 		x.xxx_hidden_Fact = &fact_StepGoalReached{b.StepGoalReached}
@@ -1493,6 +1844,31 @@ type fact_AwardRevoked struct {
 	AwardRevoked *AwardRevoked `protobuf:"bytes,51,opt,name=award_revoked,json=awardRevoked,proto3,oneof"`
 }
 
+type fact_EditionsAdopted struct {
+	// An organiser set the rules of trading. This fact belongs to the `wearer` family.
+	EditionsAdopted *EditionsAdopted `protobuf:"bytes,52,opt,name=editions_adopted,json=editionsAdopted,proto3,oneof"`
+}
+
+type fact_PackOpened struct {
+	// A wearer opened a pack. This fact belongs to the `wearer` family.
+	PackOpened *PackOpened `protobuf:"bytes,53,opt,name=pack_opened,json=packOpened,proto3,oneof"`
+}
+
+type fact_PlaceVisited struct {
+	// A wearer scanned the sign of a place. This fact belongs to the `wearer` family.
+	PlaceVisited *PlaceVisited `protobuf:"bytes,54,opt,name=place_visited,json=placeVisited,proto3,oneof"`
+}
+
+type fact_CopyOffered struct {
+	// A wearer offered a trading pin to a friend. This fact belongs to the `wearer` family.
+	CopyOffered *CopyOffered `protobuf:"bytes,55,opt,name=copy_offered,json=copyOffered,proto3,oneof"`
+}
+
+type fact_OfferAnswered struct {
+	// A wearer accepted, declined or withdrew an offer. This fact belongs to the `wearer` family.
+	OfferAnswered *OfferAnswered `protobuf:"bytes,56,opt,name=offer_answered,json=offerAnswered,proto3,oneof"`
+}
+
 type fact_FriendshipFormed struct {
 	// Two wearers became friends. This fact belongs to the `friendship` family.
 	FriendshipFormed *FriendshipFormed `protobuf:"bytes,60,opt,name=friendship_formed,json=friendshipFormed,proto3,oneof"`
@@ -1516,6 +1892,26 @@ type fact_BackgroundUnlocked struct {
 type fact_MedalAwarded struct {
 	// A wearer earned a medal. This fact belongs to the `award` family.
 	MedalAwarded *MedalAwarded `protobuf:"bytes,71,opt,name=medal_awarded,json=medalAwarded,proto3,oneof"`
+}
+
+type fact_CopyIssued struct {
+	// A wearer received a new trading pin. This fact belongs to the `award` family.
+	CopyIssued *CopyIssued `protobuf:"bytes,72,opt,name=copy_issued,json=copyIssued,proto3,oneof"`
+}
+
+type fact_CopiesTraded struct {
+	// Two wearers completed a trade. This fact belongs to the `award` family.
+	CopiesTraded *CopiesTraded `protobuf:"bytes,73,opt,name=copies_traded,json=copiesTraded,proto3,oneof"`
+}
+
+type fact_OfferEnded struct {
+	// An offer ended without a trade. This fact belongs to the `award` family.
+	OfferEnded *OfferEnded `protobuf:"bytes,74,opt,name=offer_ended,json=offerEnded,proto3,oneof"`
+}
+
+type fact_TradeRefused struct {
+	// The rewards service refused a trading command. This fact belongs to the `award` family.
+	TradeRefused *TradeRefused `protobuf:"bytes,75,opt,name=trade_refused,json=tradeRefused,proto3,oneof"`
 }
 
 type fact_StepGoalReached struct {
@@ -1555,6 +1951,16 @@ func (*fact_BackgroundChosen) isFact_Fact() {}
 
 func (*fact_AwardRevoked) isFact_Fact() {}
 
+func (*fact_EditionsAdopted) isFact_Fact() {}
+
+func (*fact_PackOpened) isFact_Fact() {}
+
+func (*fact_PlaceVisited) isFact_Fact() {}
+
+func (*fact_CopyOffered) isFact_Fact() {}
+
+func (*fact_OfferAnswered) isFact_Fact() {}
+
 func (*fact_FriendshipFormed) isFact_Fact() {}
 
 func (*fact_FriendshipEnded) isFact_Fact() {}
@@ -1564,6 +1970,14 @@ func (*fact_HalfRefused) isFact_Fact() {}
 func (*fact_BackgroundUnlocked) isFact_Fact() {}
 
 func (*fact_MedalAwarded) isFact_Fact() {}
+
+func (*fact_CopyIssued) isFact_Fact() {}
+
+func (*fact_CopiesTraded) isFact_Fact() {}
+
+func (*fact_OfferEnded) isFact_Fact() {}
+
+func (*fact_TradeRefused) isFact_Fact() {}
 
 func (*fact_StepGoalReached) isFact_Fact() {}
 
@@ -4374,10 +4788,10 @@ var File_pinfold_log_v1_log_proto protoreflect.FileDescriptor
 
 const file_pinfold_log_v1_log_proto_rawDesc = "" +
 	"\n" +
-	"\x18pinfold/log/v1/log.proto\x12\x0epinfold.log.v1\"4\n" +
+	"\x18pinfold/log/v1/log.proto\x12\x0epinfold.log.v1\x1a\x1cpinfold/log/v1/trading.proto\"4\n" +
 	"\x04Pack\x12\x14\n" +
 	"\x05facts\x18\x01 \x03(\fR\x05facts\x12\x16\n" +
-	"\x06traces\x18\x02 \x03(\tR\x06traces\"\xcd\f\n" +
+	"\x06traces\x18\x02 \x03(\tR\x06traces\"\xb1\x11\n" +
 	"\x04Fact\x12\x14\n" +
 	"\x05cause\x18\x01 \x01(\x04R\x05cause\x12\x14\n" +
 	"\x05index\x18\x02 \x01(\rR\x05index\x12\x14\n" +
@@ -4403,12 +4817,24 @@ const file_pinfold_log_v1_log_proto_rawDesc = "" +
 	"\x12friendship_revoked\x18\" \x01(\v2!.pinfold.log.v1.FriendshipRevokedH\x00R\x11friendshipRevoked\x12F\n" +
 	"\x0esteps_reported\x18( \x01(\v2\x1d.pinfold.log.v1.StepsReportedH\x00R\rstepsReported\x12O\n" +
 	"\x11background_chosen\x182 \x01(\v2 .pinfold.log.v1.BackgroundChosenH\x00R\x10backgroundChosen\x12C\n" +
-	"\raward_revoked\x183 \x01(\v2\x1c.pinfold.log.v1.AwardRevokedH\x00R\fawardRevoked\x12O\n" +
+	"\raward_revoked\x183 \x01(\v2\x1c.pinfold.log.v1.AwardRevokedH\x00R\fawardRevoked\x12L\n" +
+	"\x10editions_adopted\x184 \x01(\v2\x1f.pinfold.log.v1.EditionsAdoptedH\x00R\x0feditionsAdopted\x12=\n" +
+	"\vpack_opened\x185 \x01(\v2\x1a.pinfold.log.v1.PackOpenedH\x00R\n" +
+	"packOpened\x12C\n" +
+	"\rplace_visited\x186 \x01(\v2\x1c.pinfold.log.v1.PlaceVisitedH\x00R\fplaceVisited\x12@\n" +
+	"\fcopy_offered\x187 \x01(\v2\x1b.pinfold.log.v1.CopyOfferedH\x00R\vcopyOffered\x12F\n" +
+	"\x0eoffer_answered\x188 \x01(\v2\x1d.pinfold.log.v1.OfferAnsweredH\x00R\rofferAnswered\x12O\n" +
 	"\x11friendship_formed\x18< \x01(\v2 .pinfold.log.v1.FriendshipFormedH\x00R\x10friendshipFormed\x12L\n" +
 	"\x10friendship_ended\x18= \x01(\v2\x1f.pinfold.log.v1.FriendshipEndedH\x00R\x0ffriendshipEnded\x12@\n" +
 	"\fhalf_refused\x18> \x01(\v2\x1b.pinfold.log.v1.HalfRefusedH\x00R\vhalfRefused\x12U\n" +
 	"\x13background_unlocked\x18F \x01(\v2\".pinfold.log.v1.BackgroundUnlockedH\x00R\x12backgroundUnlocked\x12C\n" +
-	"\rmedal_awarded\x18G \x01(\v2\x1c.pinfold.log.v1.MedalAwardedH\x00R\fmedalAwarded\x12M\n" +
+	"\rmedal_awarded\x18G \x01(\v2\x1c.pinfold.log.v1.MedalAwardedH\x00R\fmedalAwarded\x12=\n" +
+	"\vcopy_issued\x18H \x01(\v2\x1a.pinfold.log.v1.CopyIssuedH\x00R\n" +
+	"copyIssued\x12C\n" +
+	"\rcopies_traded\x18I \x01(\v2\x1c.pinfold.log.v1.CopiesTradedH\x00R\fcopiesTraded\x12=\n" +
+	"\voffer_ended\x18J \x01(\v2\x1a.pinfold.log.v1.OfferEndedH\x00R\n" +
+	"offerEnded\x12C\n" +
+	"\rtrade_refused\x18K \x01(\v2\x1c.pinfold.log.v1.TradeRefusedH\x00R\ftradeRefused\x12M\n" +
 	"\x11step_goal_reached\x18P \x01(\v2\x1f.pinfold.log.v1.StepGoalReachedH\x00R\x0fstepGoalReachedB\x06\n" +
 	"\x04fact\"\x91\x01\n" +
 	"\rPinRegistered\x12\x1d\n" +
@@ -4631,6 +5057,15 @@ var file_pinfold_log_v1_log_proto_goTypes = []any{
 	(*BackgroundUnlocked)(nil), // 29: pinfold.log.v1.BackgroundUnlocked
 	(*MedalAwarded)(nil),       // 30: pinfold.log.v1.MedalAwarded
 	(*StepGoalReached)(nil),    // 31: pinfold.log.v1.StepGoalReached
+	(*EditionsAdopted)(nil),    // 32: pinfold.log.v1.EditionsAdopted
+	(*PackOpened)(nil),         // 33: pinfold.log.v1.PackOpened
+	(*PlaceVisited)(nil),       // 34: pinfold.log.v1.PlaceVisited
+	(*CopyOffered)(nil),        // 35: pinfold.log.v1.CopyOffered
+	(*OfferAnswered)(nil),      // 36: pinfold.log.v1.OfferAnswered
+	(*CopyIssued)(nil),         // 37: pinfold.log.v1.CopyIssued
+	(*CopiesTraded)(nil),       // 38: pinfold.log.v1.CopiesTraded
+	(*OfferEnded)(nil),         // 39: pinfold.log.v1.OfferEnded
+	(*TradeRefused)(nil),       // 40: pinfold.log.v1.TradeRefused
 }
 var file_pinfold_log_v1_log_proto_depIdxs = []int32{
 	8,  // 0: pinfold.log.v1.Fact.pin_registered:type_name -> pinfold.log.v1.PinRegistered
@@ -4649,26 +5084,35 @@ var file_pinfold_log_v1_log_proto_depIdxs = []int32{
 	19, // 13: pinfold.log.v1.Fact.steps_reported:type_name -> pinfold.log.v1.StepsReported
 	24, // 14: pinfold.log.v1.Fact.background_chosen:type_name -> pinfold.log.v1.BackgroundChosen
 	25, // 15: pinfold.log.v1.Fact.award_revoked:type_name -> pinfold.log.v1.AwardRevoked
-	26, // 16: pinfold.log.v1.Fact.friendship_formed:type_name -> pinfold.log.v1.FriendshipFormed
-	27, // 17: pinfold.log.v1.Fact.friendship_ended:type_name -> pinfold.log.v1.FriendshipEnded
-	28, // 18: pinfold.log.v1.Fact.half_refused:type_name -> pinfold.log.v1.HalfRefused
-	29, // 19: pinfold.log.v1.Fact.background_unlocked:type_name -> pinfold.log.v1.BackgroundUnlocked
-	30, // 20: pinfold.log.v1.Fact.medal_awarded:type_name -> pinfold.log.v1.MedalAwarded
-	31, // 21: pinfold.log.v1.Fact.step_goal_reached:type_name -> pinfold.log.v1.StepGoalReached
-	0,  // 22: pinfold.log.v1.PinRegistered.kind:type_name -> pinfold.log.v1.PinKind
-	1,  // 23: pinfold.log.v1.PinRetired.reason:type_name -> pinfold.log.v1.Retirement
-	13, // 24: pinfold.log.v1.RulesAdopted.sports:type_name -> pinfold.log.v1.Sport
-	14, // 25: pinfold.log.v1.RulesAdopted.zone:type_name -> pinfold.log.v1.ZoneOffset
-	2,  // 26: pinfold.log.v1.FriendshipRevoked.reason:type_name -> pinfold.log.v1.Revocation
-	2,  // 27: pinfold.log.v1.AwardRevoked.reason:type_name -> pinfold.log.v1.Revocation
-	3,  // 28: pinfold.log.v1.FriendshipEnded.ending:type_name -> pinfold.log.v1.Ending
-	4,  // 29: pinfold.log.v1.HalfRefused.refusal:type_name -> pinfold.log.v1.Refusal
-	5,  // 30: pinfold.log.v1.MedalAwarded.medal:type_name -> pinfold.log.v1.Medal
-	31, // [31:31] is the sub-list for method output_type
-	31, // [31:31] is the sub-list for method input_type
-	31, // [31:31] is the sub-list for extension type_name
-	31, // [31:31] is the sub-list for extension extendee
-	0,  // [0:31] is the sub-list for field type_name
+	32, // 16: pinfold.log.v1.Fact.editions_adopted:type_name -> pinfold.log.v1.EditionsAdopted
+	33, // 17: pinfold.log.v1.Fact.pack_opened:type_name -> pinfold.log.v1.PackOpened
+	34, // 18: pinfold.log.v1.Fact.place_visited:type_name -> pinfold.log.v1.PlaceVisited
+	35, // 19: pinfold.log.v1.Fact.copy_offered:type_name -> pinfold.log.v1.CopyOffered
+	36, // 20: pinfold.log.v1.Fact.offer_answered:type_name -> pinfold.log.v1.OfferAnswered
+	26, // 21: pinfold.log.v1.Fact.friendship_formed:type_name -> pinfold.log.v1.FriendshipFormed
+	27, // 22: pinfold.log.v1.Fact.friendship_ended:type_name -> pinfold.log.v1.FriendshipEnded
+	28, // 23: pinfold.log.v1.Fact.half_refused:type_name -> pinfold.log.v1.HalfRefused
+	29, // 24: pinfold.log.v1.Fact.background_unlocked:type_name -> pinfold.log.v1.BackgroundUnlocked
+	30, // 25: pinfold.log.v1.Fact.medal_awarded:type_name -> pinfold.log.v1.MedalAwarded
+	37, // 26: pinfold.log.v1.Fact.copy_issued:type_name -> pinfold.log.v1.CopyIssued
+	38, // 27: pinfold.log.v1.Fact.copies_traded:type_name -> pinfold.log.v1.CopiesTraded
+	39, // 28: pinfold.log.v1.Fact.offer_ended:type_name -> pinfold.log.v1.OfferEnded
+	40, // 29: pinfold.log.v1.Fact.trade_refused:type_name -> pinfold.log.v1.TradeRefused
+	31, // 30: pinfold.log.v1.Fact.step_goal_reached:type_name -> pinfold.log.v1.StepGoalReached
+	0,  // 31: pinfold.log.v1.PinRegistered.kind:type_name -> pinfold.log.v1.PinKind
+	1,  // 32: pinfold.log.v1.PinRetired.reason:type_name -> pinfold.log.v1.Retirement
+	13, // 33: pinfold.log.v1.RulesAdopted.sports:type_name -> pinfold.log.v1.Sport
+	14, // 34: pinfold.log.v1.RulesAdopted.zone:type_name -> pinfold.log.v1.ZoneOffset
+	2,  // 35: pinfold.log.v1.FriendshipRevoked.reason:type_name -> pinfold.log.v1.Revocation
+	2,  // 36: pinfold.log.v1.AwardRevoked.reason:type_name -> pinfold.log.v1.Revocation
+	3,  // 37: pinfold.log.v1.FriendshipEnded.ending:type_name -> pinfold.log.v1.Ending
+	4,  // 38: pinfold.log.v1.HalfRefused.refusal:type_name -> pinfold.log.v1.Refusal
+	5,  // 39: pinfold.log.v1.MedalAwarded.medal:type_name -> pinfold.log.v1.Medal
+	40, // [40:40] is the sub-list for method output_type
+	40, // [40:40] is the sub-list for method input_type
+	40, // [40:40] is the sub-list for extension type_name
+	40, // [40:40] is the sub-list for extension extendee
+	0,  // [0:40] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_log_v1_log_proto_init() }
@@ -4676,6 +5120,7 @@ func file_pinfold_log_v1_log_proto_init() {
 	if File_pinfold_log_v1_log_proto != nil {
 		return
 	}
+	file_pinfold_log_v1_trading_proto_init()
 	file_pinfold_log_v1_log_proto_msgTypes[1].OneofWrappers = []any{
 		(*fact_PinRegistered)(nil),
 		(*fact_PinPaired)(nil),
@@ -4693,11 +5138,20 @@ func file_pinfold_log_v1_log_proto_init() {
 		(*fact_StepsReported)(nil),
 		(*fact_BackgroundChosen)(nil),
 		(*fact_AwardRevoked)(nil),
+		(*fact_EditionsAdopted)(nil),
+		(*fact_PackOpened)(nil),
+		(*fact_PlaceVisited)(nil),
+		(*fact_CopyOffered)(nil),
+		(*fact_OfferAnswered)(nil),
 		(*fact_FriendshipFormed)(nil),
 		(*fact_FriendshipEnded)(nil),
 		(*fact_HalfRefused)(nil),
 		(*fact_BackgroundUnlocked)(nil),
 		(*fact_MedalAwarded)(nil),
+		(*fact_CopyIssued)(nil),
+		(*fact_CopiesTraded)(nil),
+		(*fact_OfferEnded)(nil),
+		(*fact_TradeRefused)(nil),
 		(*fact_StepGoalReached)(nil),
 	}
 	type x struct{}
