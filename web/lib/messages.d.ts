@@ -128,9 +128,11 @@ export interface Methods {
 	"OperatorService/RevokeFriendship": { request: DeepPartial<RevokeFriendshipRequest>, response: ActResponse };
 	"OrganiserService/CorrectName": { request: DeepPartial<CorrectNameRequest>, response: CorrectNameResponse };
 	"OrganiserService/DeleteGuests": { request: DeepPartial<DeleteGuestsRequest>, response: DeleteGuestsResponse };
+	"OrganiserService/GetTrading": { request: DeepPartial<GetTradingRequest>, response: TradingSetup };
 	"OrganiserService/ListAnnouncements": { request: DeepPartial<ListAnnouncementsRequest>, response: ListAnnouncementsResponse };
 	"OrganiserService/MailAnnouncement": { request: DeepPartial<MailAnnouncementRequest>, response: MailingPlan };
 	"OrganiserService/PostAnnouncement": { request: DeepPartial<PostAnnouncementRequest>, response: PostAnnouncementResponse };
+	"OrganiserService/SaveTrading": { request: DeepPartial<SaveTradingRequest>, response: TradingSetup };
 	"OrganiserService/UndoImport": { request: DeepPartial<UndoImportRequest>, response: UndoImportResponse };
 	"OrganiserService/WithdrawAnnouncement": { request: DeepPartial<WithdrawAnnouncementRequest>, response: WithdrawAnnouncementResponse };
 	"OverviewService/GetOverview": { request: DeepPartial<GetOverviewRequest>, response: Overview };
@@ -162,6 +164,13 @@ export interface Methods {
 	"StaffService/RevokeStaff": { request: DeepPartial<RevokeStaffRequest>, response: RevokeStaffResponse };
 	"StaffService/SignOutStaff": { request: DeepPartial<SignOutStaffRequest>, response: SignOutStaffResponse };
 	"TeamService/PreviewTeams": { request: DeepPartial<PreviewTeamsRequest>, response: PreviewTeamsResponse };
+	"TradingService/AnswerOffer": { request: DeepPartial<AnswerOfferRequest>, response: TradeOffer };
+	"TradingService/GetHoldings": { request: DeepPartial<GetHoldingsRequest>, response: Holdings };
+	"TradingService/ListEditions": { request: DeepPartial<ListEditionsRequest>, response: Editions };
+	"TradingService/ListSpares": { request: DeepPartial<ListSparesRequest>, response: ListSparesResponse };
+	"TradingService/MakeOffer": { request: DeepPartial<MakeOfferRequest>, response: TradeOffer };
+	"TradingService/OpenPack": { request: DeepPartial<OpenPackRequest>, response: OpenPackResponse };
+	"TradingService/VisitPlace": { request: DeepPartial<VisitPlaceRequest>, response: VisitPlaceResponse };
 	"Unblock": { request: DeepPartial<UnblockRequest>, response: Pair };
 	"Unfriend": { request: DeepPartial<UnfriendRequest>, response: UnfriendResponse };
 	"UpdateService/WatchUpdates": { request: DeepPartial<WatchUpdatesRequest>, response: Update };
@@ -340,6 +349,11 @@ export interface Answer {
 	detail: string;
 	retryForMs: string;
 	clockAheadMs: string;
+}
+
+export interface AnswerOfferRequest {
+	offer: string;
+	accept: boolean;
 }
 
 export interface Attendee {
@@ -782,6 +796,7 @@ export interface DrawPinRequest {
 	design?: Design;
 	wearer: string;
 	team: string;
+	edition: number;
 }
 
 export interface DrawPinResponse {
@@ -797,6 +812,26 @@ export interface EditGuestRequest {
 
 export interface EditGuestResponse {
 	guest?: Guest;
+}
+
+export interface Edition {
+	id: number;
+	name: string;
+	design?: Design;
+	limit: number;
+	weight: number;
+	firstDay: string;
+	lastDay: string;
+	issued: number;
+}
+
+export interface Editions {
+	on: boolean;
+	packSize: number;
+	waitingPacks: number;
+	packsPerDay: number;
+	series: Series[];
+	places: Edition[];
 }
 
 export interface EmailChoices {
@@ -1194,6 +1229,10 @@ export interface GetGamesResponse {
 	zoneOffsets: ZoneOffset[];
 }
 
+export interface GetHoldingsRequest {
+	minSeq: string;
+}
+
 export interface GetLifecycleRequest {
 }
 
@@ -1289,6 +1328,10 @@ export interface GetTimelineResponse {
 	seq: string;
 	events: Event[];
 	nextPageToken: string;
+}
+
+export interface GetTradingRequest {
+	attendees: number;
 }
 
 export interface Guest {
@@ -1606,6 +1649,9 @@ export interface ListDrawnCollectiblesResponse {
 	collectibles: RulesCollectible[];
 }
 
+export interface ListEditionsRequest {
+}
+
 export interface ListGuestListsRequest {
 }
 
@@ -1681,6 +1727,15 @@ export interface ListSessionsRequest {
 
 export interface ListSessionsResponse {
 	sessions: SessionInfo[];
+}
+
+export interface ListSparesRequest {
+	friend: string;
+	minSeq: string;
+}
+
+export interface ListSparesResponse {
+	friends: Spares[];
 }
 
 export interface ListStaffRequest {
@@ -1827,6 +1882,12 @@ export type MailingState =
 	| "MAILING_STATE_PAUSED"
 	| "MAILING_STATE_DONE";
 
+export interface MakeOfferRequest {
+	friend: string;
+	copy?: Copy;
+	wanted: number;
+}
+
 export interface MakePairingCodeRequest {
 	wearer: string;
 	lastsS: string;
@@ -1926,6 +1987,14 @@ export interface Notice {
 	fixes: Fix[];
 	values: { [key: string]: string };
 	answers: Fix[];
+}
+
+export interface OpenPackRequest {
+	pack: number;
+}
+
+export interface OpenPackResponse {
+	copies: Copy[];
 }
 
 export interface Overview {
@@ -2151,7 +2220,8 @@ export type Reason =
 	| "REASON_INVITATION_CANCELLED"
 	| "REASON_TOO_MANY_COMPLAINTS"
 	| "REASON_NOT_CONFIGURED"
-	| "REASON_FINISHED";
+	| "REASON_FINISHED"
+	| "REASON_TRADE_REFUSED";
 
 export interface RedeemRequest {
 	code: string;
@@ -2455,6 +2525,13 @@ export interface SaveScanRequest {
 export interface SaveScanResponse {
 }
 
+export interface SaveTradingRequest {
+	version: string;
+	editions?: Editions;
+	attendees: number;
+	replaceCodes: number[];
+}
+
 export interface Scan {
 	pin: string;
 	badge: string;
@@ -2486,6 +2563,14 @@ export interface SendTestMailRequest {
 export interface SendTestMailResponse {
 	problem?: Notice;
 	notices: Notice[];
+}
+
+export interface Series {
+	number: number;
+	name: string;
+	firstDay: string;
+	lastDay: string;
+	editions: Edition[];
 }
 
 export interface Session {
@@ -2553,6 +2638,13 @@ export interface ShareMailRequest {
 export interface ShareMailResponse {
 	links: DirectoryLink[];
 	busy: boolean;
+}
+
+export interface Sign {
+	edition: number;
+	code: string;
+	link: string;
+	visits: number;
 }
 
 export interface SignOutStaffRequest {
@@ -2677,6 +2769,13 @@ export interface TeamPreview {
 	members: number;
 }
 
+export interface TradingSetup {
+	version: string;
+	adopted: boolean;
+	editions?: Editions;
+	signs: Sign[];
+}
+
 export interface UnblockRequest {
 	wearer: string;
 	after: string;
@@ -2729,6 +2828,8 @@ export interface Update {
 	design?: MyDesign;
 	scans?: ListScansResponse;
 	announcements?: AnnouncementChanges;
+	editions?: Editions;
+	holdings?: Holdings;
 }
 
 export interface UpdateInvitationsRequest {
@@ -2744,6 +2845,16 @@ export interface UsedColumn {
 	header: string;
 	field: string;
 	values: ColumnValue[];
+}
+
+export interface VisitPlaceRequest {
+	code: string;
+}
+
+export interface VisitPlaceResponse {
+	edition: number;
+	number: number;
+	again: boolean;
 }
 
 export interface WallAnnouncement {
@@ -2829,6 +2940,11 @@ export interface WithdrawAnnouncementRequest {
 }
 
 export interface WithdrawAnnouncementResponse {
+}
+
+export interface Copy {
+	edition: number;
+	number: number;
 }
 
 export type Ending =
@@ -2958,6 +3074,18 @@ export interface RewardsGetTotalsResponse {
 	befriended: string;
 }
 
+export interface Holdings {
+	seq: string;
+	day: string;
+	packs: number;
+	packsLeftToday: number;
+	nextPack: number;
+	copies: Copy[];
+	offers: TradeOffer[];
+	visited: number[];
+	trades: TradeOffer[];
+}
+
 export interface RewardsListLeaderboardRequest {
 	minSeq: string;
 	pageSize: number;
@@ -3000,11 +3128,26 @@ export interface RewardsPlace {
 	unreadable: boolean;
 }
 
+export interface Spares {
+	wearer: string;
+	has: number[];
+	lacks: number[];
+}
+
 export interface Thresholds {
 	friendsPerBackground: number;
 	bronze: number;
 	silver: number;
 	gold: number;
+}
+
+export interface TradeOffer {
+	id: string;
+	sender: string;
+	recipient: string;
+	copy?: Copy;
+	wanted: number;
+	returned?: Copy;
 }
 
 export interface Day {

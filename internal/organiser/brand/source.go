@@ -26,6 +26,8 @@ type Event struct {
 	Pictures     map[string][]byte // square JPEGs by collectible id, for those that have one
 	Teams        []Team            // in the organiser's order
 
+	EditionPictures map[uint32][]byte // square JPEGs by the id of a trading pin's edition, for those that have one
+
 	teams teamIndex
 }
 

@@ -112,6 +112,13 @@ var callable = map[string]string{
 	"gateway.v1.BrandService/GetLook":            "ANYONE",
 	"gateway.v1.UpdateService/WatchUpdates":      "SESSION",
 	"gateway.v1.NoteService/SetNote":             "SESSION",
+	"gateway.v1.TradingService/ListEditions":     "ANYONE",
+	"gateway.v1.TradingService/GetHoldings":      "SESSION",
+	"gateway.v1.TradingService/ListSpares":       "SESSION",
+	"gateway.v1.TradingService/OpenPack":         "SESSION",
+	"gateway.v1.TradingService/VisitPlace":       "SESSION",
+	"gateway.v1.TradingService/MakeOffer":        "SESSION",
+	"gateway.v1.TradingService/AnswerOffer":      "SESSION",
 	"gateway.v1.ScanService/SaveScan":            "SESSION",
 	"gateway.v1.ScanService/DismissScan":         "SESSION",
 	"gateway.v1.ScanService/ListScans":           "SESSION",
@@ -174,6 +181,8 @@ var callable = map[string]string{
 	"gateway.v1.OrganiserService/ListAnnouncements":    "ORGANISER",
 	"gateway.v1.OrganiserService/PostAnnouncement":     "ORGANISER",
 	"gateway.v1.OrganiserService/WithdrawAnnouncement": "ORGANISER",
+	"gateway.v1.OrganiserService/GetTrading":           "ORGANISER",
+	"gateway.v1.OrganiserService/SaveTrading":          "ORGANISER",
 	"gateway.v1.OrganiserService/CorrectName":          "SUPPORT",
 	"gateway.v1.OrganiserService/DeleteGuests":         "ORGANISER",
 	"gateway.v1.OrganiserService/UndoImport":           "ORGANISER",
@@ -208,6 +217,7 @@ func TestEveryMethodHasARule(t *testing.T) {
 	gatewayv1.RegisterAttendeeMailServiceServer(server, gatewayv1.UnimplementedAttendeeMailServiceServer{})
 	gatewayv1.RegisterEmailServiceServer(server, gatewayv1.UnimplementedEmailServiceServer{})
 	gatewayv1.RegisterMoveServiceServer(server, gatewayv1.UnimplementedMoveServiceServer{})
+	gatewayv1.RegisterTradingServiceServer(server, gatewayv1.UnimplementedTradingServiceServer{})
 	gatewayv1.RegisterScanServiceServer(server, gatewayv1.UnimplementedScanServiceServer{})
 	gatewayv1.RegisterNoteServiceServer(server, gatewayv1.UnimplementedNoteServiceServer{})
 	gatewayv1.RegisterBrandServiceServer(server, gatewayv1.UnimplementedBrandServiceServer{})
@@ -215,6 +225,7 @@ func TestEveryMethodHasARule(t *testing.T) {
 	gatewayv1.RegisterWallServiceServer(server, gatewayv1.UnimplementedWallServiceServer{})
 	tapv1.RegisterTapServiceServer(server, tapv1.UnimplementedTapServiceServer{})
 	rewardsv1.RegisterRewardsServiceServer(server, rewardsv1.UnimplementedRewardsServiceServer{})
+	rewardsv1.RegisterOwnershipServiceServer(server, rewardsv1.UnimplementedOwnershipServiceServer{})
 	stepsv1.RegisterStepsServiceServer(server, stepsv1.UnimplementedStepsServiceServer{})
 	methods := map[string]bool{}
 	for service, info := range server.GetServiceInfo() {

@@ -100,6 +100,7 @@ const (
 	rules    = "/pinfold.gateway.v1.RulesService/"
 	staff    = "/pinfold.gateway.v1.StaffService/"
 	emails   = "/pinfold.gateway.v1.EmailService/"
+	trading  = "/pinfold.gateway.v1.TradingService/"
 	moderate = "/pinfold.gateway.v1.ModerationService/"
 )
 
@@ -206,11 +207,21 @@ var methods = map[string]cost{
 	"/pinfold.gateway.v1.OrganiserService/UndoImport":           act,
 	"/pinfold.gateway.v1.OrganiserService/DeleteGuests":         act,
 	"/pinfold.gateway.v1.OrganiserService/CorrectName":          act,
+	"/pinfold.gateway.v1.OrganiserService/GetTrading":           read,
+	"/pinfold.gateway.v1.OrganiserService/SaveTrading":          act,
 
 	"/pinfold.gateway.v1.PosterService/GetPoster": read,
 	"/pinfold.gateway.v1.PosterService/SetPoster": act,
 
 	notes + "SetNote": act,
+
+	trading + "ListEditions": read,
+	trading + "GetHoldings":  read,
+	trading + "ListSpares":   act, // reads every friend's pins
+	trading + "OpenPack":     act,
+	trading + "VisitPlace":   act,
+	trading + "MakeOffer":    act,
+	trading + "AnswerOffer":  act,
 
 	scans + "SaveScan":    scan,
 	scans + "DismissScan": act,

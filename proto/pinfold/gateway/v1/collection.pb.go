@@ -719,12 +719,13 @@ func (b0 ListPartsResponse_builder) Build() *ListPartsResponse {
 }
 
 type DrawPinRequest struct {
-	state             protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Design *v1.Design             `protobuf:"bytes,1,opt,name=design,proto3"`
-	xxx_hidden_Wearer string                 `protobuf:"bytes,2,opt,name=wearer,proto3"`
-	xxx_hidden_Team   string                 `protobuf:"bytes,3,opt,name=team,proto3"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Design  *v1.Design             `protobuf:"bytes,1,opt,name=design,proto3"`
+	xxx_hidden_Wearer  string                 `protobuf:"bytes,2,opt,name=wearer,proto3"`
+	xxx_hidden_Team    string                 `protobuf:"bytes,3,opt,name=team,proto3"`
+	xxx_hidden_Edition uint32                 `protobuf:"varint,4,opt,name=edition,proto3"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *DrawPinRequest) Reset() {
@@ -773,6 +774,13 @@ func (x *DrawPinRequest) GetTeam() string {
 	return ""
 }
 
+func (x *DrawPinRequest) GetEdition() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Edition
+	}
+	return 0
+}
+
 func (x *DrawPinRequest) SetDesign(v *v1.Design) {
 	x.xxx_hidden_Design = v
 }
@@ -783,6 +791,10 @@ func (x *DrawPinRequest) SetWearer(v string) {
 
 func (x *DrawPinRequest) SetTeam(v string) {
 	x.xxx_hidden_Team = v
+}
+
+func (x *DrawPinRequest) SetEdition(v uint32) {
+	x.xxx_hidden_Edition = v
 }
 
 func (x *DrawPinRequest) HasDesign() bool {
@@ -805,6 +817,8 @@ type DrawPinRequest_builder struct {
 	Wearer string
 	// A team's id. If set, the other fields are ignored.
 	Team string
+	// The id of an edition of trading pins. If set, the other fields are ignored.
+	Edition uint32
 }
 
 func (b0 DrawPinRequest_builder) Build() *DrawPinRequest {
@@ -814,6 +828,7 @@ func (b0 DrawPinRequest_builder) Build() *DrawPinRequest {
 	x.xxx_hidden_Design = b.Design
 	x.xxx_hidden_Wearer = b.Wearer
 	x.xxx_hidden_Team = b.Team
+	x.xxx_hidden_Edition = b.Edition
 	return m0
 }
 
@@ -905,11 +920,12 @@ const file_pinfold_gateway_v1_collection_proto_rawDesc = "" +
 	"\x06metals\x18\x02 \x03(\tR\x06metals\x12\x1a\n" +
 	"\bpalettes\x18\x03 \x03(\tR\bpalettes\x12\x1a\n" +
 	"\bpatterns\x18\x04 \x03(\tR\bpatterns\x12\x16\n" +
-	"\x06motifs\x18\x05 \x03(\tR\x06motifs\"m\n" +
+	"\x06motifs\x18\x05 \x03(\tR\x06motifs\"\x87\x01\n" +
 	"\x0eDrawPinRequest\x12/\n" +
 	"\x06design\x18\x01 \x01(\v2\x17.pinfold.card.v1.DesignR\x06design\x12\x16\n" +
 	"\x06wearer\x18\x02 \x01(\tR\x06wearer\x12\x12\n" +
-	"\x04team\x18\x03 \x01(\tR\x04team\"#\n" +
+	"\x04team\x18\x03 \x01(\tR\x04team\x12\x18\n" +
+	"\aedition\x18\x04 \x01(\rR\aedition\"#\n" +
 	"\x0fDrawPinResponse\x12\x10\n" +
 	"\x03svg\x18\x01 \x01(\tR\x03svg2\xdd\x03\n" +
 	"\x11CollectionService\x12V\n" +

@@ -43,7 +43,7 @@ type CollectionServiceClient interface {
 	GetAlbum(ctx context.Context, in *GetAlbumRequest, opts ...grpc.CallOption) (*GetAlbumResponse, error)
 	// ListParts returns the ids from which a design can be made.
 	ListParts(ctx context.Context, in *ListPartsRequest, opts ...grpc.CallOption) (*ListPartsResponse, error)
-	// DrawPin renders a design or a team's pin as SVG. It reads no wearer's data.
+	// DrawPin renders a design, a team's pin or a trading pin as SVG. It reads no wearer's data.
 	DrawPin(ctx context.Context, in *DrawPinRequest, opts ...grpc.CallOption) (*DrawPinResponse, error)
 }
 
@@ -122,7 +122,7 @@ type CollectionServiceServer interface {
 	GetAlbum(context.Context, *GetAlbumRequest) (*GetAlbumResponse, error)
 	// ListParts returns the ids from which a design can be made.
 	ListParts(context.Context, *ListPartsRequest) (*ListPartsResponse, error)
-	// DrawPin renders a design or a team's pin as SVG. It reads no wearer's data.
+	// DrawPin renders a design, a team's pin or a trading pin as SVG. It reads no wearer's data.
 	DrawPin(context.Context, *DrawPinRequest) (*DrawPinResponse, error)
 	mustEmbedUnimplementedCollectionServiceServer()
 }

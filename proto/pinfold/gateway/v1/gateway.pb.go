@@ -154,6 +154,8 @@ const (
 	// The organiser ended the session by finishing the Games. Only pages on the gateway's own origin get this reason, with
 	// the status `UNAVAILABLE`. All other callers get `SESSION_ENDED`.
 	Reason_REASON_FINISHED Reason = 50
+	// A trading command was refused. The metadata `refusal` says why: see `TradingService`.
+	Reason_REASON_TRADE_REFUSED Reason = 51
 )
 
 // Enum value maps for Reason.
@@ -207,6 +209,7 @@ var (
 		48: "REASON_TOO_MANY_COMPLAINTS",
 		49: "REASON_NOT_CONFIGURED",
 		50: "REASON_FINISHED",
+		51: "REASON_TRADE_REFUSED",
 	}
 	Reason_value = map[string]int32{
 		"REASON_UNSPECIFIED":          0,
@@ -257,6 +260,7 @@ var (
 		"REASON_TOO_MANY_COMPLAINTS":  48,
 		"REASON_NOT_CONFIGURED":       49,
 		"REASON_FINISHED":             50,
+		"REASON_TRADE_REFUSED":        51,
 	}
 )
 
@@ -5290,7 +5294,7 @@ const file_pinfold_gateway_v1_gateway_proto_rawDesc = "" +
 	"background\x12\x17\n" +
 	"\amin_seq\x18\x03 \x01(\x04R\x06minSeq\",\n" +
 	"\x18ChooseBackgroundResponse\x12\x10\n" +
-	"\x03seq\x18\x01 \x01(\x04R\x03seq*\xc2\t\n" +
+	"\x03seq\x18\x01 \x01(\x04R\x03seq*\xdc\t\n" +
 	"\x06Reason\x12\x16\n" +
 	"\x12REASON_UNSPECIFIED\x10\x00\x12\x1b\n" +
 	"\x17REASON_UPLOAD_TOO_LARGE\x10\x01\x12\x18\n" +
@@ -5340,7 +5344,8 @@ const file_pinfold_gateway_v1_gateway_proto_rawDesc = "" +
 	"\x1bREASON_INVITATION_CANCELLED\x10/\x12\x1e\n" +
 	"\x1aREASON_TOO_MANY_COMPLAINTS\x100\x12\x19\n" +
 	"\x15REASON_NOT_CONFIGURED\x101\x12\x13\n" +
-	"\x0fREASON_FINISHED\x102*\x85\x02\n" +
+	"\x0fREASON_FINISHED\x102\x12\x18\n" +
+	"\x14REASON_TRADE_REFUSED\x103*\x85\x02\n" +
 	"\aActKind\x12\x18\n" +
 	"\x14ACT_KIND_UNSPECIFIED\x10\x00\x12\x11\n" +
 	"\rACT_KIND_PAIR\x10\x01\x12\x13\n" +

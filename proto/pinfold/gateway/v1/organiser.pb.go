@@ -677,11 +677,406 @@ func (b0 CorrectNameResponse_builder) Build() *CorrectNameResponse {
 	return m0
 }
 
+type GetTradingRequest struct {
+	state                protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Attendees uint32                 `protobuf:"varint,1,opt,name=attendees,proto3"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
+}
+
+func (x *GetTradingRequest) Reset() {
+	*x = GetTradingRequest{}
+	mi := &file_pinfold_gateway_v1_organiser_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GetTradingRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GetTradingRequest) ProtoMessage() {}
+
+func (x *GetTradingRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_organiser_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *GetTradingRequest) GetAttendees() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Attendees
+	}
+	return 0
+}
+
+func (x *GetTradingRequest) SetAttendees(v uint32) {
+	x.xxx_hidden_Attendees = v
+}
+
+type GetTradingRequest_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// If this is not 0 and no copy exists yet, return the default series for so many attendees and the current dates,
+	// instead of the saved ones.
+	Attendees uint32
+}
+
+func (b0 GetTradingRequest_builder) Build() *GetTradingRequest {
+	m0 := &GetTradingRequest{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Attendees = b.Attendees
+	return m0
+}
+
+// TradingSetup is the organiser's view of trading.
+type TradingSetup struct {
+	state               protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Version  string                 `protobuf:"bytes,1,opt,name=version,proto3"`
+	xxx_hidden_Adopted  bool                   `protobuf:"varint,2,opt,name=adopted,proto3"`
+	xxx_hidden_Editions *Editions              `protobuf:"bytes,3,opt,name=editions,proto3"`
+	xxx_hidden_Signs    *[]*Sign               `protobuf:"bytes,4,rep,name=signs,proto3"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
+}
+
+func (x *TradingSetup) Reset() {
+	*x = TradingSetup{}
+	mi := &file_pinfold_gateway_v1_organiser_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TradingSetup) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TradingSetup) ProtoMessage() {}
+
+func (x *TradingSetup) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_organiser_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *TradingSetup) GetVersion() string {
+	if x != nil {
+		return x.xxx_hidden_Version
+	}
+	return ""
+}
+
+func (x *TradingSetup) GetAdopted() bool {
+	if x != nil {
+		return x.xxx_hidden_Adopted
+	}
+	return false
+}
+
+func (x *TradingSetup) GetEditions() *Editions {
+	if x != nil {
+		return x.xxx_hidden_Editions
+	}
+	return nil
+}
+
+func (x *TradingSetup) GetSigns() []*Sign {
+	if x != nil {
+		if x.xxx_hidden_Signs != nil {
+			return *x.xxx_hidden_Signs
+		}
+	}
+	return nil
+}
+
+func (x *TradingSetup) SetVersion(v string) {
+	x.xxx_hidden_Version = v
+}
+
+func (x *TradingSetup) SetAdopted(v bool) {
+	x.xxx_hidden_Adopted = v
+}
+
+func (x *TradingSetup) SetEditions(v *Editions) {
+	x.xxx_hidden_Editions = v
+}
+
+func (x *TradingSetup) SetSigns(v []*Sign) {
+	x.xxx_hidden_Signs = &v
+}
+
+func (x *TradingSetup) HasEditions() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Editions != nil
+}
+
+func (x *TradingSetup) ClearEditions() {
+	x.xxx_hidden_Editions = nil
+}
+
+type TradingSetup_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The version to pass to `SaveTrading`.
+	Version string
+	// Whether trading was ever turned on.
+	Adopted bool
+	// The series and places.
+	Editions *Editions
+	// The sign of each place.
+	Signs []*Sign
+}
+
+func (b0 TradingSetup_builder) Build() *TradingSetup {
+	m0 := &TradingSetup{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Version = b.Version
+	x.xxx_hidden_Adopted = b.Adopted
+	x.xxx_hidden_Editions = b.Editions
+	x.xxx_hidden_Signs = &b.Signs
+	return m0
+}
+
+// Sign is what an organiser prints for a place.
+type Sign struct {
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Edition uint32                 `protobuf:"varint,1,opt,name=edition,proto3"`
+	xxx_hidden_Code    string                 `protobuf:"bytes,2,opt,name=code,proto3"`
+	xxx_hidden_Link    string                 `protobuf:"bytes,3,opt,name=link,proto3"`
+	xxx_hidden_Visits  uint32                 `protobuf:"varint,4,opt,name=visits,proto3"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *Sign) Reset() {
+	*x = Sign{}
+	mi := &file_pinfold_gateway_v1_organiser_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Sign) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Sign) ProtoMessage() {}
+
+func (x *Sign) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_organiser_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *Sign) GetEdition() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Edition
+	}
+	return 0
+}
+
+func (x *Sign) GetCode() string {
+	if x != nil {
+		return x.xxx_hidden_Code
+	}
+	return ""
+}
+
+func (x *Sign) GetLink() string {
+	if x != nil {
+		return x.xxx_hidden_Link
+	}
+	return ""
+}
+
+func (x *Sign) GetVisits() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Visits
+	}
+	return 0
+}
+
+func (x *Sign) SetEdition(v uint32) {
+	x.xxx_hidden_Edition = v
+}
+
+func (x *Sign) SetCode(v string) {
+	x.xxx_hidden_Code = v
+}
+
+func (x *Sign) SetLink(v string) {
+	x.xxx_hidden_Link = v
+}
+
+func (x *Sign) SetVisits(v uint32) {
+	x.xxx_hidden_Visits = v
+}
+
+type Sign_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The place's edition.
+	Edition uint32
+	// The code. It is empty if a restore has lost it: save again to get a new one.
+	Code string
+	// The link for the QR code. It is empty without a code or `--public-url`.
+	Link string
+	// The number of wearers who have scanned it, including those who came too late for a copy.
+	Visits uint32
+}
+
+func (b0 Sign_builder) Build() *Sign {
+	m0 := &Sign{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Edition = b.Edition
+	x.xxx_hidden_Code = b.Code
+	x.xxx_hidden_Link = b.Link
+	x.xxx_hidden_Visits = b.Visits
+	return m0
+}
+
+type SaveTradingRequest struct {
+	state                   protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Version      string                 `protobuf:"bytes,1,opt,name=version,proto3"`
+	xxx_hidden_Editions     *Editions              `protobuf:"bytes,2,opt,name=editions,proto3"`
+	xxx_hidden_Attendees    uint32                 `protobuf:"varint,3,opt,name=attendees,proto3"`
+	xxx_hidden_ReplaceCodes []uint32               `protobuf:"varint,4,rep,packed,name=replace_codes,json=replaceCodes,proto3"`
+	unknownFields           protoimpl.UnknownFields
+	sizeCache               protoimpl.SizeCache
+}
+
+func (x *SaveTradingRequest) Reset() {
+	*x = SaveTradingRequest{}
+	mi := &file_pinfold_gateway_v1_organiser_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SaveTradingRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SaveTradingRequest) ProtoMessage() {}
+
+func (x *SaveTradingRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_organiser_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *SaveTradingRequest) GetVersion() string {
+	if x != nil {
+		return x.xxx_hidden_Version
+	}
+	return ""
+}
+
+func (x *SaveTradingRequest) GetEditions() *Editions {
+	if x != nil {
+		return x.xxx_hidden_Editions
+	}
+	return nil
+}
+
+func (x *SaveTradingRequest) GetAttendees() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Attendees
+	}
+	return 0
+}
+
+func (x *SaveTradingRequest) GetReplaceCodes() []uint32 {
+	if x != nil {
+		return x.xxx_hidden_ReplaceCodes
+	}
+	return nil
+}
+
+func (x *SaveTradingRequest) SetVersion(v string) {
+	x.xxx_hidden_Version = v
+}
+
+func (x *SaveTradingRequest) SetEditions(v *Editions) {
+	x.xxx_hidden_Editions = v
+}
+
+func (x *SaveTradingRequest) SetAttendees(v uint32) {
+	x.xxx_hidden_Attendees = v
+}
+
+func (x *SaveTradingRequest) SetReplaceCodes(v []uint32) {
+	x.xxx_hidden_ReplaceCodes = v
+}
+
+func (x *SaveTradingRequest) HasEditions() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Editions != nil
+}
+
+func (x *SaveTradingRequest) ClearEditions() {
+	x.xxx_hidden_Editions = nil
+}
+
+type SaveTradingRequest_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The version that the caller has seen.
+	Version string
+	// All series and places. The gateway numbers a series or an edition whose number or id is 0, fills a series that has
+	// no editions with the twelve default ones, and completes designs. A place needs a name.
+	Editions *Editions
+	// The expected number of attendees, for the limits in a filled series.
+	Attendees uint32
+	// The places that get a new code. Their printed signs stop working.
+	ReplaceCodes []uint32
+}
+
+func (b0 SaveTradingRequest_builder) Build() *SaveTradingRequest {
+	m0 := &SaveTradingRequest{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Version = b.Version
+	x.xxx_hidden_Editions = b.Editions
+	x.xxx_hidden_Attendees = b.Attendees
+	x.xxx_hidden_ReplaceCodes = b.ReplaceCodes
+	return m0
+}
+
 var File_pinfold_gateway_v1_organiser_proto protoreflect.FileDescriptor
 
 const file_pinfold_gateway_v1_organiser_proto_rawDesc = "" +
 	"\n" +
-	"\"pinfold/gateway/v1/organiser.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a%pinfold/gateway/v1/announcement.proto\x1a\x1epinfold/gateway/v1/guest.proto\x1a\x1dpinfold/gateway/v1/mail.proto\"\xdb\x01\n" +
+	"\"pinfold/gateway/v1/organiser.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a%pinfold/gateway/v1/announcement.proto\x1a\x1epinfold/gateway/v1/guest.proto\x1a\x1dpinfold/gateway/v1/mail.proto\x1a pinfold/gateway/v1/trading.proto\"\xdb\x01\n" +
 	"\x17MailAnnouncementRequest\x12\"\n" +
 	"\fannouncement\x18\x01 \x01(\tR\fannouncement\x12@\n" +
 	"\tselection\x18\x02 \x01(\v2\".pinfold.gateway.v1.GuestSelectionR\tselection\x12\x1a\n" +
@@ -711,7 +1106,24 @@ const file_pinfold_gateway_v1_organiser_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x10\n" +
 	"\x03was\x18\x03 \x01(\tR\x03was\"\x15\n" +
-	"\x13CorrectNameResponse2\xa2\x06\n" +
+	"\x13CorrectNameResponse\"1\n" +
+	"\x11GetTradingRequest\x12\x1c\n" +
+	"\tattendees\x18\x01 \x01(\rR\tattendees\"\xac\x01\n" +
+	"\fTradingSetup\x12\x18\n" +
+	"\aversion\x18\x01 \x01(\tR\aversion\x12\x18\n" +
+	"\aadopted\x18\x02 \x01(\bR\aadopted\x128\n" +
+	"\beditions\x18\x03 \x01(\v2\x1c.pinfold.gateway.v1.EditionsR\beditions\x12.\n" +
+	"\x05signs\x18\x04 \x03(\v2\x18.pinfold.gateway.v1.SignR\x05signs\"`\n" +
+	"\x04Sign\x12\x18\n" +
+	"\aedition\x18\x01 \x01(\rR\aedition\x12\x12\n" +
+	"\x04code\x18\x02 \x01(\tR\x04code\x12\x12\n" +
+	"\x04link\x18\x03 \x01(\tR\x04link\x12\x16\n" +
+	"\x06visits\x18\x04 \x01(\rR\x06visits\"\xab\x01\n" +
+	"\x12SaveTradingRequest\x12\x18\n" +
+	"\aversion\x18\x01 \x01(\tR\aversion\x128\n" +
+	"\beditions\x18\x02 \x01(\v2\x1c.pinfold.gateway.v1.EditionsR\beditions\x12\x1c\n" +
+	"\tattendees\x18\x03 \x01(\rR\tattendees\x12#\n" +
+	"\rreplace_codes\x18\x04 \x03(\rR\freplaceCodes2\xe0\a\n" +
 	"\x10OrganiserService\x12w\n" +
 	"\x11ListAnnouncements\x12,.pinfold.gateway.v1.ListAnnouncementsRequest\x1a-.pinfold.gateway.v1.ListAnnouncementsResponse\"\x05\xa2\x94%\x01\n" +
 	"\x12t\n" +
@@ -726,9 +1138,14 @@ const file_pinfold_gateway_v1_organiser_proto_rawDesc = "" +
 	"\x12h\n" +
 	"\fDeleteGuests\x12'.pinfold.gateway.v1.DeleteGuestsRequest\x1a(.pinfold.gateway.v1.DeleteGuestsResponse\"\x05\xa2\x94%\x01\n" +
 	"\x12e\n" +
-	"\vCorrectName\x12&.pinfold.gateway.v1.CorrectNameRequest\x1a'.pinfold.gateway.v1.CorrectNameResponse\"\x05\xa2\x94%\x01\x06B,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
+	"\vCorrectName\x12&.pinfold.gateway.v1.CorrectNameRequest\x1a'.pinfold.gateway.v1.CorrectNameResponse\"\x05\xa2\x94%\x01\x06\x12\\\n" +
+	"\n" +
+	"GetTrading\x12%.pinfold.gateway.v1.GetTradingRequest\x1a .pinfold.gateway.v1.TradingSetup\"\x05\xa2\x94%\x01\n" +
+	"\x12^\n" +
+	"\vSaveTrading\x12&.pinfold.gateway.v1.SaveTradingRequest\x1a .pinfold.gateway.v1.TradingSetup\"\x05\xa2\x94%\x01\n" +
+	"B,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
 
-var file_pinfold_gateway_v1_organiser_proto_msgTypes = make([]protoimpl.MessageInfo, 7)
+var file_pinfold_gateway_v1_organiser_proto_msgTypes = make([]protoimpl.MessageInfo, 11)
 var file_pinfold_gateway_v1_organiser_proto_goTypes = []any{
 	(*MailAnnouncementRequest)(nil),      // 0: pinfold.gateway.v1.MailAnnouncementRequest
 	(*UndoImportRequest)(nil),            // 1: pinfold.gateway.v1.UndoImportRequest
@@ -737,37 +1154,49 @@ var file_pinfold_gateway_v1_organiser_proto_goTypes = []any{
 	(*DeleteGuestsResponse)(nil),         // 4: pinfold.gateway.v1.DeleteGuestsResponse
 	(*CorrectNameRequest)(nil),           // 5: pinfold.gateway.v1.CorrectNameRequest
 	(*CorrectNameResponse)(nil),          // 6: pinfold.gateway.v1.CorrectNameResponse
-	(*GuestSelection)(nil),               // 7: pinfold.gateway.v1.GuestSelection
-	(*ListAnnouncementsRequest)(nil),     // 8: pinfold.gateway.v1.ListAnnouncementsRequest
-	(*PostAnnouncementRequest)(nil),      // 9: pinfold.gateway.v1.PostAnnouncementRequest
-	(*WithdrawAnnouncementRequest)(nil),  // 10: pinfold.gateway.v1.WithdrawAnnouncementRequest
-	(*ListAnnouncementsResponse)(nil),    // 11: pinfold.gateway.v1.ListAnnouncementsResponse
-	(*PostAnnouncementResponse)(nil),     // 12: pinfold.gateway.v1.PostAnnouncementResponse
-	(*WithdrawAnnouncementResponse)(nil), // 13: pinfold.gateway.v1.WithdrawAnnouncementResponse
-	(*MailingPlan)(nil),                  // 14: pinfold.gateway.v1.MailingPlan
+	(*GetTradingRequest)(nil),            // 7: pinfold.gateway.v1.GetTradingRequest
+	(*TradingSetup)(nil),                 // 8: pinfold.gateway.v1.TradingSetup
+	(*Sign)(nil),                         // 9: pinfold.gateway.v1.Sign
+	(*SaveTradingRequest)(nil),           // 10: pinfold.gateway.v1.SaveTradingRequest
+	(*GuestSelection)(nil),               // 11: pinfold.gateway.v1.GuestSelection
+	(*Editions)(nil),                     // 12: pinfold.gateway.v1.Editions
+	(*ListAnnouncementsRequest)(nil),     // 13: pinfold.gateway.v1.ListAnnouncementsRequest
+	(*PostAnnouncementRequest)(nil),      // 14: pinfold.gateway.v1.PostAnnouncementRequest
+	(*WithdrawAnnouncementRequest)(nil),  // 15: pinfold.gateway.v1.WithdrawAnnouncementRequest
+	(*ListAnnouncementsResponse)(nil),    // 16: pinfold.gateway.v1.ListAnnouncementsResponse
+	(*PostAnnouncementResponse)(nil),     // 17: pinfold.gateway.v1.PostAnnouncementResponse
+	(*WithdrawAnnouncementResponse)(nil), // 18: pinfold.gateway.v1.WithdrawAnnouncementResponse
+	(*MailingPlan)(nil),                  // 19: pinfold.gateway.v1.MailingPlan
 }
 var file_pinfold_gateway_v1_organiser_proto_depIdxs = []int32{
-	7,  // 0: pinfold.gateway.v1.MailAnnouncementRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
-	7,  // 1: pinfold.gateway.v1.DeleteGuestsRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
-	8,  // 2: pinfold.gateway.v1.OrganiserService.ListAnnouncements:input_type -> pinfold.gateway.v1.ListAnnouncementsRequest
-	9,  // 3: pinfold.gateway.v1.OrganiserService.PostAnnouncement:input_type -> pinfold.gateway.v1.PostAnnouncementRequest
-	10, // 4: pinfold.gateway.v1.OrganiserService.WithdrawAnnouncement:input_type -> pinfold.gateway.v1.WithdrawAnnouncementRequest
-	0,  // 5: pinfold.gateway.v1.OrganiserService.MailAnnouncement:input_type -> pinfold.gateway.v1.MailAnnouncementRequest
-	1,  // 6: pinfold.gateway.v1.OrganiserService.UndoImport:input_type -> pinfold.gateway.v1.UndoImportRequest
-	3,  // 7: pinfold.gateway.v1.OrganiserService.DeleteGuests:input_type -> pinfold.gateway.v1.DeleteGuestsRequest
-	5,  // 8: pinfold.gateway.v1.OrganiserService.CorrectName:input_type -> pinfold.gateway.v1.CorrectNameRequest
-	11, // 9: pinfold.gateway.v1.OrganiserService.ListAnnouncements:output_type -> pinfold.gateway.v1.ListAnnouncementsResponse
-	12, // 10: pinfold.gateway.v1.OrganiserService.PostAnnouncement:output_type -> pinfold.gateway.v1.PostAnnouncementResponse
-	13, // 11: pinfold.gateway.v1.OrganiserService.WithdrawAnnouncement:output_type -> pinfold.gateway.v1.WithdrawAnnouncementResponse
-	14, // 12: pinfold.gateway.v1.OrganiserService.MailAnnouncement:output_type -> pinfold.gateway.v1.MailingPlan
-	2,  // 13: pinfold.gateway.v1.OrganiserService.UndoImport:output_type -> pinfold.gateway.v1.UndoImportResponse
-	4,  // 14: pinfold.gateway.v1.OrganiserService.DeleteGuests:output_type -> pinfold.gateway.v1.DeleteGuestsResponse
-	6,  // 15: pinfold.gateway.v1.OrganiserService.CorrectName:output_type -> pinfold.gateway.v1.CorrectNameResponse
-	9,  // [9:16] is the sub-list for method output_type
-	2,  // [2:9] is the sub-list for method input_type
-	2,  // [2:2] is the sub-list for extension type_name
-	2,  // [2:2] is the sub-list for extension extendee
-	0,  // [0:2] is the sub-list for field type_name
+	11, // 0: pinfold.gateway.v1.MailAnnouncementRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
+	11, // 1: pinfold.gateway.v1.DeleteGuestsRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
+	12, // 2: pinfold.gateway.v1.TradingSetup.editions:type_name -> pinfold.gateway.v1.Editions
+	9,  // 3: pinfold.gateway.v1.TradingSetup.signs:type_name -> pinfold.gateway.v1.Sign
+	12, // 4: pinfold.gateway.v1.SaveTradingRequest.editions:type_name -> pinfold.gateway.v1.Editions
+	13, // 5: pinfold.gateway.v1.OrganiserService.ListAnnouncements:input_type -> pinfold.gateway.v1.ListAnnouncementsRequest
+	14, // 6: pinfold.gateway.v1.OrganiserService.PostAnnouncement:input_type -> pinfold.gateway.v1.PostAnnouncementRequest
+	15, // 7: pinfold.gateway.v1.OrganiserService.WithdrawAnnouncement:input_type -> pinfold.gateway.v1.WithdrawAnnouncementRequest
+	0,  // 8: pinfold.gateway.v1.OrganiserService.MailAnnouncement:input_type -> pinfold.gateway.v1.MailAnnouncementRequest
+	1,  // 9: pinfold.gateway.v1.OrganiserService.UndoImport:input_type -> pinfold.gateway.v1.UndoImportRequest
+	3,  // 10: pinfold.gateway.v1.OrganiserService.DeleteGuests:input_type -> pinfold.gateway.v1.DeleteGuestsRequest
+	5,  // 11: pinfold.gateway.v1.OrganiserService.CorrectName:input_type -> pinfold.gateway.v1.CorrectNameRequest
+	7,  // 12: pinfold.gateway.v1.OrganiserService.GetTrading:input_type -> pinfold.gateway.v1.GetTradingRequest
+	10, // 13: pinfold.gateway.v1.OrganiserService.SaveTrading:input_type -> pinfold.gateway.v1.SaveTradingRequest
+	16, // 14: pinfold.gateway.v1.OrganiserService.ListAnnouncements:output_type -> pinfold.gateway.v1.ListAnnouncementsResponse
+	17, // 15: pinfold.gateway.v1.OrganiserService.PostAnnouncement:output_type -> pinfold.gateway.v1.PostAnnouncementResponse
+	18, // 16: pinfold.gateway.v1.OrganiserService.WithdrawAnnouncement:output_type -> pinfold.gateway.v1.WithdrawAnnouncementResponse
+	19, // 17: pinfold.gateway.v1.OrganiserService.MailAnnouncement:output_type -> pinfold.gateway.v1.MailingPlan
+	2,  // 18: pinfold.gateway.v1.OrganiserService.UndoImport:output_type -> pinfold.gateway.v1.UndoImportResponse
+	4,  // 19: pinfold.gateway.v1.OrganiserService.DeleteGuests:output_type -> pinfold.gateway.v1.DeleteGuestsResponse
+	6,  // 20: pinfold.gateway.v1.OrganiserService.CorrectName:output_type -> pinfold.gateway.v1.CorrectNameResponse
+	8,  // 21: pinfold.gateway.v1.OrganiserService.GetTrading:output_type -> pinfold.gateway.v1.TradingSetup
+	8,  // 22: pinfold.gateway.v1.OrganiserService.SaveTrading:output_type -> pinfold.gateway.v1.TradingSetup
+	14, // [14:23] is the sub-list for method output_type
+	5,  // [5:14] is the sub-list for method input_type
+	5,  // [5:5] is the sub-list for extension type_name
+	5,  // [5:5] is the sub-list for extension extendee
+	0,  // [0:5] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_organiser_proto_init() }
@@ -778,13 +1207,14 @@ func file_pinfold_gateway_v1_organiser_proto_init() {
 	file_pinfold_gateway_v1_announcement_proto_init()
 	file_pinfold_gateway_v1_guest_proto_init()
 	file_pinfold_gateway_v1_mail_proto_init()
+	file_pinfold_gateway_v1_trading_proto_init()
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_gateway_v1_organiser_proto_rawDesc), len(file_pinfold_gateway_v1_organiser_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   7,
+			NumMessages:   11,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

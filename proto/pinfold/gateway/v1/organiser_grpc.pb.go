@@ -26,15 +26,17 @@ const (
 	OrganiserService_UndoImport_FullMethodName           = "/pinfold.gateway.v1.OrganiserService/UndoImport"
 	OrganiserService_DeleteGuests_FullMethodName         = "/pinfold.gateway.v1.OrganiserService/DeleteGuests"
 	OrganiserService_CorrectName_FullMethodName          = "/pinfold.gateway.v1.OrganiserService/CorrectName"
+	OrganiserService_GetTrading_FullMethodName           = "/pinfold.gateway.v1.OrganiserService/GetTrading"
+	OrganiserService_SaveTrading_FullMethodName          = "/pinfold.gateway.v1.OrganiserService/SaveTrading"
 )
 
 // OrganiserServiceClient is the client API for OrganiserService service.
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// OrganiserService manages announcements, and corrects the guest list of `GuestService`. Apps receive announcements
-// through the topic `announcements` of `UpdateService`. Announcements also work after closing, and the finish destroys
-// them.
+// OrganiserService manages announcements and trading pins, and corrects the guest list of `GuestService`. Apps receive
+// announcements through the topic `announcements` of `UpdateService`. Announcements also work after closing, and the
+// finish destroys them.
 type OrganiserServiceClient interface {
 	// ListAnnouncements returns all announcements that are not withdrawn, including those that are not due yet. The call
 	// is cheap enough to poll every two seconds.
@@ -62,6 +64,12 @@ type OrganiserServiceClient interface {
 	// CorrectName replaces the name on an invitation, also after the guest has joined. Badges, buttons and the help desk
 	// then use it, and imports keep it as they keep an edit. The guest's card, link and badge ids do not change.
 	CorrectName(ctx context.Context, in *CorrectNameRequest, opts ...grpc.CallOption) (*CorrectNameResponse, error)
+	// GetTrading returns the series and places, with their signs and counts.
+	GetTrading(ctx context.Context, in *GetTradingRequest, opts ...grpc.CallOption) (*TradingSetup, error)
+	// SaveTrading replaces the series and places. After the first call, releases without trading cannot read the log.
+	// The call fails with `STALE` if someone else has saved since `version`. It fails with `TRADE_REFUSED` and the
+	// metadata `refusal` (`HAS_COPIES`) and `edition` if it would remove an edition that has copies, or raise its limit.
+	SaveTrading(ctx context.Context, in *SaveTradingRequest, opts ...grpc.CallOption) (*TradingSetup, error)
 }
 
 type organiserServiceClient struct {
@@ -142,13 +150,33 @@ func (c *organiserServiceClient) CorrectName(ctx context.Context, in *CorrectNam
 	return out, nil
 }
 
+func (c *organiserServiceClient) GetTrading(ctx context.Context, in *GetTradingRequest, opts ...grpc.CallOption) (*TradingSetup, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(TradingSetup)
+	err := c.cc.Invoke(ctx, OrganiserService_GetTrading_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *organiserServiceClient) SaveTrading(ctx context.Context, in *SaveTradingRequest, opts ...grpc.CallOption) (*TradingSetup, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(TradingSetup)
+	err := c.cc.Invoke(ctx, OrganiserService_SaveTrading_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // OrganiserServiceServer is the server API for OrganiserService service.
 // All implementations must embed UnimplementedOrganiserServiceServer
 // for forward compatibility.
 //
-// OrganiserService manages announcements, and corrects the guest list of `GuestService`. Apps receive announcements
-// through the topic `announcements` of `UpdateService`. Announcements also work after closing, and the finish destroys
-// them.
+// OrganiserService manages announcements and trading pins, and corrects the guest list of `GuestService`. Apps receive
+// announcements through the topic `announcements` of `UpdateService`. Announcements also work after closing, and the
+// finish destroys them.
 type OrganiserServiceServer interface {
 	// ListAnnouncements returns all announcements that are not withdrawn, including those that are not due yet. The call
 	// is cheap enough to poll every two seconds.
@@ -176,6 +204,12 @@ type OrganiserServiceServer interface {
 	// CorrectName replaces the name on an invitation, also after the guest has joined. Badges, buttons and the help desk
 	// then use it, and imports keep it as they keep an edit. The guest's card, link and badge ids do not change.
 	CorrectName(context.Context, *CorrectNameRequest) (*CorrectNameResponse, error)
+	// GetTrading returns the series and places, with their signs and counts.
+	GetTrading(context.Context, *GetTradingRequest) (*TradingSetup, error)
+	// SaveTrading replaces the series and places. After the first call, releases without trading cannot read the log.
+	// The call fails with `STALE` if someone else has saved since `version`. It fails with `TRADE_REFUSED` and the
+	// metadata `refusal` (`HAS_COPIES`) and `edition` if it would remove an edition that has copies, or raise its limit.
+	SaveTrading(context.Context, *SaveTradingRequest) (*TradingSetup, error)
 	mustEmbedUnimplementedOrganiserServiceServer()
 }
 
@@ -206,6 +240,12 @@ func (UnimplementedOrganiserServiceServer) DeleteGuests(context.Context, *Delete
 }
 func (UnimplementedOrganiserServiceServer) CorrectName(context.Context, *CorrectNameRequest) (*CorrectNameResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method CorrectName not implemented")
+}
+func (UnimplementedOrganiserServiceServer) GetTrading(context.Context, *GetTradingRequest) (*TradingSetup, error) {
+	return nil, status.Error(codes.Unimplemented, "method GetTrading not implemented")
+}
+func (UnimplementedOrganiserServiceServer) SaveTrading(context.Context, *SaveTradingRequest) (*TradingSetup, error) {
+	return nil, status.Error(codes.Unimplemented, "method SaveTrading not implemented")
 }
 func (UnimplementedOrganiserServiceServer) mustEmbedUnimplementedOrganiserServiceServer() {}
 func (UnimplementedOrganiserServiceServer) testEmbeddedByValue()                          {}
@@ -354,6 +394,42 @@ func _OrganiserService_CorrectName_Handler(srv interface{}, ctx context.Context,
 	return interceptor(ctx, in, info, handler)
 }
 
+func _OrganiserService_GetTrading_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(GetTradingRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(OrganiserServiceServer).GetTrading(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: OrganiserService_GetTrading_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(OrganiserServiceServer).GetTrading(ctx, req.(*GetTradingRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _OrganiserService_SaveTrading_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(SaveTradingRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(OrganiserServiceServer).SaveTrading(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: OrganiserService_SaveTrading_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(OrganiserServiceServer).SaveTrading(ctx, req.(*SaveTradingRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // OrganiserService_ServiceDesc is the grpc.ServiceDesc for OrganiserService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -388,6 +464,14 @@ var OrganiserService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "CorrectName",
 			Handler:    _OrganiserService_CorrectName_Handler,
+		},
+		{
+			MethodName: "GetTrading",
+			Handler:    _OrganiserService_GetTrading_Handler,
+		},
+		{
+			MethodName: "SaveTrading",
+			Handler:    _OrganiserService_SaveTrading_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},

@@ -143,7 +143,8 @@ type WatchUpdatesRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
 	// The topics to watch, named after the fields of `Update`: `face`, `awards`, `days`, `friends`, `requests`, `card`,
-	// `design`, `account`, `games`, `brand`, `scans` and `announcements`. The default is all but the last two.
+	// `design`, `account`, `games`, `brand`, `scans`, `announcements`, `editions` and `holdings`. The default is all but
+	// the last four.
 	Topics []string
 	// The version of each topic that the app already has, from `Update.versions`. Versions are valid at every gateway.
 	Versions map[string]string
@@ -193,6 +194,8 @@ type Update struct {
 	xxx_hidden_Design        *MyDesign              `protobuf:"bytes,14,opt,name=design,proto3"`
 	xxx_hidden_Scans         *ListScansResponse     `protobuf:"bytes,15,opt,name=scans,proto3"`
 	xxx_hidden_Announcements *AnnouncementChanges   `protobuf:"bytes,16,opt,name=announcements,proto3"`
+	xxx_hidden_Editions      *Editions              `protobuf:"bytes,17,opt,name=editions,proto3"`
+	xxx_hidden_Holdings      *v1.Holdings           `protobuf:"bytes,18,opt,name=holdings,proto3"`
 	unknownFields            protoimpl.UnknownFields
 	sizeCache                protoimpl.SizeCache
 }
@@ -334,6 +337,20 @@ func (x *Update) GetAnnouncements() *AnnouncementChanges {
 	return nil
 }
 
+func (x *Update) GetEditions() *Editions {
+	if x != nil {
+		return x.xxx_hidden_Editions
+	}
+	return nil
+}
+
+func (x *Update) GetHoldings() *v1.Holdings {
+	if x != nil {
+		return x.xxx_hidden_Holdings
+	}
+	return nil
+}
+
 func (x *Update) SetVersions(v map[string]string) {
 	x.xxx_hidden_Versions = v
 }
@@ -396,6 +413,14 @@ func (x *Update) SetScans(v *ListScansResponse) {
 
 func (x *Update) SetAnnouncements(v *AnnouncementChanges) {
 	x.xxx_hidden_Announcements = v
+}
+
+func (x *Update) SetEditions(v *Editions) {
+	x.xxx_hidden_Editions = v
+}
+
+func (x *Update) SetHoldings(v *v1.Holdings) {
+	x.xxx_hidden_Holdings = v
 }
 
 func (x *Update) HasFace() bool {
@@ -482,6 +507,20 @@ func (x *Update) HasAnnouncements() bool {
 	return x.xxx_hidden_Announcements != nil
 }
 
+func (x *Update) HasEditions() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Editions != nil
+}
+
+func (x *Update) HasHoldings() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Holdings != nil
+}
+
 func (x *Update) ClearFace() {
 	x.xxx_hidden_Face = nil
 }
@@ -530,6 +569,14 @@ func (x *Update) ClearAnnouncements() {
 	x.xxx_hidden_Announcements = nil
 }
 
+func (x *Update) ClearEditions() {
+	x.xxx_hidden_Editions = nil
+}
+
+func (x *Update) ClearHoldings() {
+	x.xxx_hidden_Holdings = nil
+}
+
 type Update_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -565,6 +612,10 @@ type Update_builder struct {
 	Scans *ListScansResponse
 	// Changes to the organiser's announcements.
 	Announcements *AnnouncementChanges
+	// The event's trading pins, as in `ListEditions`, without the counts of issued copies.
+	Editions *Editions
+	// The wearer's packs, trading pins and open offers, as in `GetHoldings`.
+	Holdings *v1.Holdings
 }
 
 func (b0 Update_builder) Build() *Update {
@@ -587,6 +638,8 @@ func (b0 Update_builder) Build() *Update {
 	x.xxx_hidden_Design = b.Design
 	x.xxx_hidden_Scans = b.Scans
 	x.xxx_hidden_Announcements = b.Announcements
+	x.xxx_hidden_Editions = b.Editions
+	x.xxx_hidden_Holdings = b.Holdings
 	return m0
 }
 
@@ -1107,7 +1160,7 @@ var File_pinfold_gateway_v1_update_proto protoreflect.FileDescriptor
 
 const file_pinfold_gateway_v1_update_proto_rawDesc = "" +
 	"\n" +
-	"\x1fpinfold/gateway/v1/update.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a pinfold/gateway/v1/account.proto\x1a%pinfold/gateway/v1/announcement.proto\x1a\x1epinfold/gateway/v1/badge.proto\x1a#pinfold/gateway/v1/collection.proto\x1a\x1epinfold/gateway/v1/email.proto\x1a pinfold/gateway/v1/gateway.proto\x1a#pinfold/gateway/v1/invitation.proto\x1a#pinfold/gateway/v1/moderation.proto\x1a\x1bpinfold/gateway/v1/qr.proto\x1a\x1dpinfold/gateway/v1/scan.proto\x1a pinfold/rewards/v1/rewards.proto\x1a\x1cpinfold/steps/v1/steps.proto\x1a\x18pinfold/tap/v1/tap.proto\"\xf0\x02\n" +
+	"\x1fpinfold/gateway/v1/update.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a pinfold/gateway/v1/account.proto\x1a%pinfold/gateway/v1/announcement.proto\x1a\x1epinfold/gateway/v1/badge.proto\x1a#pinfold/gateway/v1/collection.proto\x1a\x1epinfold/gateway/v1/email.proto\x1a pinfold/gateway/v1/gateway.proto\x1a#pinfold/gateway/v1/invitation.proto\x1a#pinfold/gateway/v1/moderation.proto\x1a\x1bpinfold/gateway/v1/qr.proto\x1a\x1dpinfold/gateway/v1/scan.proto\x1a pinfold/gateway/v1/trading.proto\x1a\"pinfold/rewards/v1/ownership.proto\x1a pinfold/rewards/v1/rewards.proto\x1a\x1cpinfold/steps/v1/steps.proto\x1a\x18pinfold/tap/v1/tap.proto\"\xf0\x02\n" +
 	"\x13WatchUpdatesRequest\x12\x16\n" +
 	"\x06topics\x18\x01 \x03(\tR\x06topics\x12Q\n" +
 	"\bversions\x18\x02 \x03(\v25.pinfold.gateway.v1.WatchUpdatesRequest.VersionsEntryR\bversions\x12\x17\n" +
@@ -1118,7 +1171,7 @@ const file_pinfold_gateway_v1_update_proto_rawDesc = "" +
 	"\x0eresume_friends\x18\a \x01(\bR\rresumeFriends\x1a;\n" +
 	"\rVersionsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x8f\a\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x83\b\n" +
 	"\x06Update\x12D\n" +
 	"\bversions\x18\x01 \x03(\v2(.pinfold.gateway.v1.Update.VersionsEntryR\bversions\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x14\n" +
@@ -1136,7 +1189,9 @@ const file_pinfold_gateway_v1_update_proto_rawDesc = "" +
 	"\x05brand\x18\r \x01(\v2\x1f.pinfold.gateway.v1.BrandChangeR\x05brand\x124\n" +
 	"\x06design\x18\x0e \x01(\v2\x1c.pinfold.gateway.v1.MyDesignR\x06design\x12;\n" +
 	"\x05scans\x18\x0f \x01(\v2%.pinfold.gateway.v1.ListScansResponseR\x05scans\x12M\n" +
-	"\rannouncements\x18\x10 \x01(\v2'.pinfold.gateway.v1.AnnouncementChangesR\rannouncements\x1a;\n" +
+	"\rannouncements\x18\x10 \x01(\v2'.pinfold.gateway.v1.AnnouncementChangesR\rannouncements\x128\n" +
+	"\beditions\x18\x11 \x01(\v2\x1c.pinfold.gateway.v1.EditionsR\beditions\x128\n" +
+	"\bholdings\x18\x12 \x01(\v2\x1c.pinfold.rewards.v1.HoldingsR\bholdings\x1a;\n" +
 	"\rVersionsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xae\x01\n" +
@@ -1186,16 +1241,18 @@ var file_pinfold_gateway_v1_update_proto_goTypes = []any{
 	(*MyDesign)(nil),             // 13: pinfold.gateway.v1.MyDesign
 	(*ListScansResponse)(nil),    // 14: pinfold.gateway.v1.ListScansResponse
 	(*AnnouncementChanges)(nil),  // 15: pinfold.gateway.v1.AnnouncementChanges
-	(*v12.Friend)(nil),           // 16: pinfold.tap.v1.Friend
-	(*TapRequest)(nil),           // 17: pinfold.gateway.v1.TapRequest
-	(*AccountPin)(nil),           // 18: pinfold.gateway.v1.AccountPin
-	(*SessionInfo)(nil),          // 19: pinfold.gateway.v1.SessionInfo
-	(*Act)(nil),                  // 20: pinfold.gateway.v1.Act
-	(*Pair)(nil),                 // 21: pinfold.gateway.v1.Pair
-	(*Attendee)(nil),             // 22: pinfold.gateway.v1.Attendee
-	(*Badge)(nil),                // 23: pinfold.gateway.v1.Badge
-	(Restriction)(0),             // 24: pinfold.gateway.v1.Restriction
-	(*EmailState)(nil),           // 25: pinfold.gateway.v1.EmailState
+	(*Editions)(nil),             // 16: pinfold.gateway.v1.Editions
+	(*v1.Holdings)(nil),          // 17: pinfold.rewards.v1.Holdings
+	(*v12.Friend)(nil),           // 18: pinfold.tap.v1.Friend
+	(*TapRequest)(nil),           // 19: pinfold.gateway.v1.TapRequest
+	(*AccountPin)(nil),           // 20: pinfold.gateway.v1.AccountPin
+	(*SessionInfo)(nil),          // 21: pinfold.gateway.v1.SessionInfo
+	(*Act)(nil),                  // 22: pinfold.gateway.v1.Act
+	(*Pair)(nil),                 // 23: pinfold.gateway.v1.Pair
+	(*Attendee)(nil),             // 24: pinfold.gateway.v1.Attendee
+	(*Badge)(nil),                // 25: pinfold.gateway.v1.Badge
+	(Restriction)(0),             // 26: pinfold.gateway.v1.Restriction
+	(*EmailState)(nil),           // 27: pinfold.gateway.v1.EmailState
 }
 var file_pinfold_gateway_v1_update_proto_depIdxs = []int32{
 	6,  // 0: pinfold.gateway.v1.WatchUpdatesRequest.versions:type_name -> pinfold.gateway.v1.WatchUpdatesRequest.VersionsEntry
@@ -1212,23 +1269,25 @@ var file_pinfold_gateway_v1_update_proto_depIdxs = []int32{
 	13, // 11: pinfold.gateway.v1.Update.design:type_name -> pinfold.gateway.v1.MyDesign
 	14, // 12: pinfold.gateway.v1.Update.scans:type_name -> pinfold.gateway.v1.ListScansResponse
 	15, // 13: pinfold.gateway.v1.Update.announcements:type_name -> pinfold.gateway.v1.AnnouncementChanges
-	16, // 14: pinfold.gateway.v1.FriendChanges.changed:type_name -> pinfold.tap.v1.Friend
-	17, // 15: pinfold.gateway.v1.RequestChanges.changed:type_name -> pinfold.gateway.v1.TapRequest
-	18, // 16: pinfold.gateway.v1.AccountState.pins:type_name -> pinfold.gateway.v1.AccountPin
-	19, // 17: pinfold.gateway.v1.AccountState.sessions:type_name -> pinfold.gateway.v1.SessionInfo
-	20, // 18: pinfold.gateway.v1.AccountState.acts:type_name -> pinfold.gateway.v1.Act
-	21, // 19: pinfold.gateway.v1.AccountState.blocked:type_name -> pinfold.gateway.v1.Pair
-	22, // 20: pinfold.gateway.v1.AccountState.attendee:type_name -> pinfold.gateway.v1.Attendee
-	23, // 21: pinfold.gateway.v1.AccountState.badges:type_name -> pinfold.gateway.v1.Badge
-	24, // 22: pinfold.gateway.v1.AccountState.restriction:type_name -> pinfold.gateway.v1.Restriction
-	25, // 23: pinfold.gateway.v1.AccountState.email:type_name -> pinfold.gateway.v1.EmailState
-	0,  // 24: pinfold.gateway.v1.UpdateService.WatchUpdates:input_type -> pinfold.gateway.v1.WatchUpdatesRequest
-	1,  // 25: pinfold.gateway.v1.UpdateService.WatchUpdates:output_type -> pinfold.gateway.v1.Update
-	25, // [25:26] is the sub-list for method output_type
-	24, // [24:25] is the sub-list for method input_type
-	24, // [24:24] is the sub-list for extension type_name
-	24, // [24:24] is the sub-list for extension extendee
-	0,  // [0:24] is the sub-list for field type_name
+	16, // 14: pinfold.gateway.v1.Update.editions:type_name -> pinfold.gateway.v1.Editions
+	17, // 15: pinfold.gateway.v1.Update.holdings:type_name -> pinfold.rewards.v1.Holdings
+	18, // 16: pinfold.gateway.v1.FriendChanges.changed:type_name -> pinfold.tap.v1.Friend
+	19, // 17: pinfold.gateway.v1.RequestChanges.changed:type_name -> pinfold.gateway.v1.TapRequest
+	20, // 18: pinfold.gateway.v1.AccountState.pins:type_name -> pinfold.gateway.v1.AccountPin
+	21, // 19: pinfold.gateway.v1.AccountState.sessions:type_name -> pinfold.gateway.v1.SessionInfo
+	22, // 20: pinfold.gateway.v1.AccountState.acts:type_name -> pinfold.gateway.v1.Act
+	23, // 21: pinfold.gateway.v1.AccountState.blocked:type_name -> pinfold.gateway.v1.Pair
+	24, // 22: pinfold.gateway.v1.AccountState.attendee:type_name -> pinfold.gateway.v1.Attendee
+	25, // 23: pinfold.gateway.v1.AccountState.badges:type_name -> pinfold.gateway.v1.Badge
+	26, // 24: pinfold.gateway.v1.AccountState.restriction:type_name -> pinfold.gateway.v1.Restriction
+	27, // 25: pinfold.gateway.v1.AccountState.email:type_name -> pinfold.gateway.v1.EmailState
+	0,  // 26: pinfold.gateway.v1.UpdateService.WatchUpdates:input_type -> pinfold.gateway.v1.WatchUpdatesRequest
+	1,  // 27: pinfold.gateway.v1.UpdateService.WatchUpdates:output_type -> pinfold.gateway.v1.Update
+	27, // [27:28] is the sub-list for method output_type
+	26, // [26:27] is the sub-list for method input_type
+	26, // [26:26] is the sub-list for extension type_name
+	26, // [26:26] is the sub-list for extension extendee
+	0,  // [0:26] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_update_proto_init() }
@@ -1246,6 +1305,7 @@ func file_pinfold_gateway_v1_update_proto_init() {
 	file_pinfold_gateway_v1_moderation_proto_init()
 	file_pinfold_gateway_v1_qr_proto_init()
 	file_pinfold_gateway_v1_scan_proto_init()
+	file_pinfold_gateway_v1_trading_proto_init()
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

@@ -16,6 +16,7 @@ import (
 	"pinfold/services/gateway/internal/attendee/notify"
 	"pinfold/services/gateway/internal/attendee/progress"
 	"pinfold/services/gateway/internal/attendee/social"
+	"pinfold/services/gateway/internal/attendee/trade"
 	"pinfold/services/gateway/internal/attendee/updates"
 	"pinfold/services/gateway/internal/core"
 )
@@ -37,6 +38,7 @@ type API struct {
 	app     *core.App
 	email   *email.Handler
 	notify  *notify.Handler // nil in a simulation
+	trade   *trade.Handler
 	updates *updates.Handler
 }
 
@@ -44,7 +46,10 @@ type API struct {
 func New(app *core.App) *API {
 	h := &API{app: app, accountHandler: &account.Handler{App: app}, socialHandler: social.New(app), progressHandler: &progress.Handler{App: app}}
 	h.email = email.New(app, h.accountHandler)
-	h.updates = updates.New(updates.Options{App: app, Account: h.accountHandler, Social: h.socialHandler, Progress: h.progressHandler, Email: h.email})
+	h.trade = &trade.Handler{App: app}
+	h.updates = updates.New(updates.Options{
+		App: app, Account: h.accountHandler, Social: h.socialHandler, Progress: h.progressHandler, Email: h.email, Trade: h.trade,
+	})
 	if app.Vault != nil {
 		h.notify = notify.New(app, h.socialHandler)
 	}
@@ -62,6 +67,7 @@ func (h *API) Register(s grpc.ServiceRegistrar) {
 	gatewayv1.RegisterBrandServiceServer(s, h)
 	gatewayv1.RegisterEmailServiceServer(s, h.email)
 	gatewayv1.RegisterAttendeeMailServiceServer(s, h.notify)
+	gatewayv1.RegisterTradingServiceServer(s, h.trade)
 	gatewayv1.RegisterUpdateServiceServer(s, h.updates)
 }
 

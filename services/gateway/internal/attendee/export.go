@@ -41,6 +41,7 @@ type export struct {
 	Scans   json.RawMessage   `json:"scans"`
 	Blocked []json.RawMessage `json:"blocked"`
 	Awards  json.RawMessage   `json:"awards"`
+	Trading json.RawMessage   `json:"trading"` // the holdings
 	Days    []json.RawMessage `json:"days"`
 
 	Invitation json.RawMessage `json:"invitation"`
@@ -119,6 +120,7 @@ func (h *API) exportAnswers(ctx context.Context, e *export) error {
 		}},
 		{&e.Scans, func() (proto.Message, error) { return h.ListScans(ctx, nil) }},
 		{&e.Design, func() (proto.Message, error) { return h.GetDesign(ctx, nil) }},
+		{&e.Trading, func() (proto.Message, error) { return h.trade.HoldingsAt(ctx, uint64(h.app.Hub.Position())) }},
 		{&e.Badges, func() (proto.Message, error) { return h.ListMyBadges(ctx, nil) }},
 		{&e.Moderation, func() (proto.Message, error) { return profile.Moderation(h.app.Vault, e.Wearer), nil }},
 		{&e.Awards, func() (proto.Message, error) {

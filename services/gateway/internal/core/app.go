@@ -22,6 +22,7 @@ import (
 	"pinfold/services/gateway/internal/core/backend"
 	"pinfold/services/gateway/internal/core/clock"
 	"pinfold/services/gateway/internal/core/commit"
+	"pinfold/services/gateway/internal/core/editions"
 	"pinfold/services/gateway/internal/core/eventmail"
 	"pinfold/services/gateway/internal/core/guestlist"
 	"pinfold/services/gateway/internal/core/lifecycle"
@@ -64,6 +65,7 @@ type App struct {
 	Poster      *poster.Admission
 	Guests      *guestlist.List
 	Mail        *eventmail.Service
+	Editions    *editions.Source
 
 	names atomic.Pointer[Names]
 }
@@ -94,6 +96,7 @@ func (a *App) Connect(end eventlog.Position, brandingDir string, mail mailing.Fl
 	a.Origins = pinorigin.NewFinder(a.Log, a.Barrier, a.Registration)
 	a.Poster = poster.New(poster.Options{GuestPins: a.GuestPins, Now: a.Now, Barrier: a.Barrier, Roster: a.Roster, Vault: a.Vault})
 	a.Guests = guestlist.New(guestlist.Options{URL: a.PublicURL, Now: a.Now, Logger: a.Logger, Barrier: a.Barrier, Vault: a.Vault})
+	a.Editions = &editions.Source{Services: a.Services, Log: a.Log, Committer: a.Committer, Hub: a.Hub, Vault: a.Vault}
 	a.Mail = eventmail.New(eventmail.Options{List: a.Guests, Look: a.Brand.Look, Flags: mail, Staff: a.Auth.Staff, Runner: a.Runner})
 }
 

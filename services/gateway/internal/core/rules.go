@@ -35,9 +35,11 @@ func (a *App) Adopt(ctx context.Context, req *gatewayv1.AdoptRulesRequest) (*gat
 	adoption := gateway.Adoption{
 		RulesAdopted: fact.RulesAdopted{Rules: adopted, Order: OrderOf(ctx)}, After: fact.Seq(req.GetAfter()), Steps: steps.Stored,
 	}
+	var before fact.Rules
 	already := false
 	if err := a.Barrier.Check(ctx, func(r kv.Reader) error {
 		facts, err := adoption.Facts(r)
+		before, _ = gateway.RulesInForce(r)
 		already = len(facts) == 0
 		return err
 	}); err != nil {
@@ -46,6 +48,11 @@ func (a *App) Adopt(ctx context.Context, req *gatewayv1.AdoptRulesRequest) (*gat
 	seq, _, err := a.Roster.Write(ctx, adoption.Facts)
 	if err != nil {
 		return nil, rpcerr.FromRefusal(err)
+	}
+	if a.Vault != nil {
+		if err := a.Editions.FollowDates(ctx, before, adoption.RulesAdopted); err != nil {
+			a.Logger.Warn("the series of trading pins keep their days: check them on the board", "error", err)
+		}
 	}
 	return gatewayv1.ActResponse_builder{Seq: uint64(seq), Already: already}.Build(), nil
 }

@@ -17,6 +17,7 @@ import (
 	"pinfold/services/gateway/internal/organiser/live"
 	"pinfold/services/gateway/internal/organiser/mailings"
 	"pinfold/services/gateway/internal/organiser/rulesform"
+	"pinfold/services/gateway/internal/organiser/trading"
 )
 
 // Options holds the dependencies of an API.
@@ -37,18 +38,20 @@ type API struct {
 	announce *live.Announcer
 }
 
-// organiserService assembles OrganiserService from three handlers.
+// organiserService assembles OrganiserService from four handlers.
 type organiserService struct {
 	gatewayv1.UnsafeOrganiserServiceServer
 	*live.Announcer
 	*guestCalls
 	*mailCalls
+	*tradingCalls
 }
 
 // Embedded fields need distinct names.
 type (
-	guestCalls = guests.Handler
-	mailCalls  = mailings.Handler
+	guestCalls   = guests.Handler
+	mailCalls    = mailings.Handler
+	tradingCalls = trading.Handler
 )
 
 // New returns an API.
@@ -73,7 +76,9 @@ func (h *API) Register(s grpc.ServiceRegistrar) {
 	gatewayv1.RegisterImportServiceServer(s, h.Guests)
 	gatewayv1.RegisterDirectoryServiceServer(s, h.Guests)
 	gatewayv1.RegisterMailServiceServer(s, h.mailings)
-	gatewayv1.RegisterOrganiserServiceServer(s, organiserService{Announcer: h.announce, guestCalls: h.Guests, mailCalls: h.mailings})
+	gatewayv1.RegisterOrganiserServiceServer(s, organiserService{
+		Announcer: h.announce, guestCalls: h.Guests, mailCalls: h.mailings, tradingCalls: &trading.Handler{App: h.event.App},
+	})
 	gatewayv1.RegisterWallServiceServer(s, h.wall)
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"pinfold/art"
 	"pinfold/art/enamel"
+	"pinfold/internal/domain/fact"
 	"pinfold/internal/organiser/brand"
 	"pinfold/internal/serve"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
@@ -21,8 +22,18 @@ func (*Handler) ListParts(context.Context, *gatewayv1.ListPartsRequest) (*gatewa
 }
 
 // DrawPin implements CollectionService.
-func (h *Handler) DrawPin(_ context.Context, req *gatewayv1.DrawPinRequest) (*gatewayv1.DrawPinResponse, error) {
+func (h *Handler) DrawPin(ctx context.Context, req *gatewayv1.DrawPinRequest) (*gatewayv1.DrawPinResponse, error) {
 	event := h.Brand.Event()
+	if id := fact.EditionID(req.GetEdition()); id != 0 {
+		c, err := h.Editions.Current(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if !c.Has(id) {
+			return nil, serve.Malformed("edition", fmt.Errorf("%d: no such edition: use an id from ListEditions", id))
+		}
+		return gatewayv1.DrawPinResponse_builder{Svg: string(c.Design(id).SVG(event.EditionPictures[uint32(id)]))}.Build(), nil
+	}
 	if id := req.GetTeam(); id != "" {
 		i := slices.IndexFunc(event.Teams, func(t brand.Team) bool { return t.ID == id })
 		if i < 0 {

@@ -41,6 +41,8 @@ var readers = [...]struct {
 	{watch.Games, (*reading).games},
 	{watch.Brand, (*reading).brand},
 	{watch.Announcements, (*reading).announcements},
+	{watch.Editions, (*reading).editions},
+	{watch.Holdings, (*reading).holdings},
 	{watch.Friends | watch.Requests | watch.Scans, (*reading).people},
 }
 

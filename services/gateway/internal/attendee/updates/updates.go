@@ -28,11 +28,13 @@ import (
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/vault/sessionstore"
+	"pinfold/internal/vault/settingstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/attendee/account"
 	"pinfold/services/gateway/internal/attendee/email"
 	"pinfold/services/gateway/internal/attendee/progress"
 	"pinfold/services/gateway/internal/attendee/social"
+	"pinfold/services/gateway/internal/attendee/trade"
 	"pinfold/services/gateway/internal/core"
 	"pinfold/services/gateway/internal/core/auth"
 	"pinfold/services/gateway/internal/core/watch"
@@ -54,8 +56,11 @@ const (
 var topicsByName = map[string]watch.Topics{
 	"face": watch.Face, "awards": watch.Awards, "days": watch.Days, "friends": watch.Friends, "requests": watch.Requests,
 	"card": watch.Card, "design": watch.Design, "account": watch.Account, "games": watch.Games, "brand": watch.Brand, "scans": watch.Scans,
-	"announcements": watch.Announcements,
+	"announcements": watch.Announcements, "editions": watch.Editions, "holdings": watch.Holdings,
 }
+
+// optIn is the topics that released apps do not expect.
+const optIn = watch.Scans | watch.Announcements | watch.Editions | watch.Holdings
 
 // Options holds the dependencies of a Handler.
 type Options struct {
@@ -65,6 +70,7 @@ type Options struct {
 	Social   *social.Handler
 	Progress *progress.Handler
 	Email    *email.Handler
+	Trade    *trade.Handler
 }
 
 // Handler implements UpdateService.
@@ -93,12 +99,12 @@ func New(o Options) *Handler {
 // Metrics returns the collector for the streams' reads.
 func (h *Handler) Metrics() []prometheus.Collector { return []prometheus.Collector{h.profilesRead} }
 
-// Run wakes streams when the branding or the announcements change or the vault recovers, until the context ends.
+// Run wakes streams when the branding, the announcements or the editions' labels change or the vault recovers, until the context ends.
 func (h *Handler) Run(ctx context.Context) error {
 	var announcing sync.WaitGroup
 	defer announcing.Wait()
 	announcing.Go(func() { h.runAnnouncements(ctx) })
-	last := &brand.Event{}
+	last, settings := &brand.Event{}, uint64(0)
 	for retry.Sleep(ctx, checkInterval) {
 		if event := h.Brand.Event(); event != last {
 			if !event.SameMembers(last) {
@@ -106,6 +112,10 @@ func (h *Handler) Run(ctx context.Context) error {
 			}
 			last = event
 			h.Hub.Updates.MarkAll(watch.Brand, 0)
+		}
+		if revision := settingstore.Revision(h.Vault); revision != settings {
+			settings = revision
+			h.Hub.Updates.MarkAll(watch.Editions, 0)
 		}
 		if h.Vault.Fresh(0) == nil {
 			h.Hub.Updates.Resume()
@@ -192,8 +202,7 @@ func (h *Handler) resumeSeq(ctx context.Context, req *gatewayv1.WatchUpdatesRequ
 func parseTopics(names []string) (topics watch.Topics, err error) {
 	all := slices.Sorted(maps.Keys(topicsByName))
 	if len(names) == 0 {
-		// Released apps do not expect the newer topics.
-		names = slices.DeleteFunc(slices.Clone(all), func(name string) bool { return name == "scans" || name == "announcements" })
+		names = slices.DeleteFunc(slices.Clone(all), func(name string) bool { return topicsByName[name]&optIn != 0 })
 	}
 	for _, name := range names {
 		topic, known := topicsByName[name]

@@ -26,10 +26,11 @@ import (
 
 // Services holds a client for each backend service. Each client spreads its calls over that service's replicas.
 type Services struct {
-	Tap      tapv1.TapServiceClient
-	Requests tapv1.RequestServiceClient
-	Rewards  rewardsv1.RewardsServiceClient
-	Steps    stepsv1.StepsServiceClient
+	Tap       tapv1.TapServiceClient
+	Requests  tapv1.RequestServiceClient
+	Rewards   rewardsv1.RewardsServiceClient
+	Ownership rewardsv1.OwnershipServiceClient
+	Steps     stepsv1.StepsServiceClient
 
 	all   []*replicas
 	conns []*grpc.ClientConn
@@ -89,6 +90,7 @@ func (s *Services) connect() {
 	s.Tap = tapv1.NewTapServiceClient(s.all[0])
 	s.Requests = tapv1.NewRequestServiceClient(s.all[0])
 	s.Rewards = rewardsv1.NewRewardsServiceClient(s.all[1])
+	s.Ownership = rewardsv1.NewOwnershipServiceClient(s.all[1])
 	s.Steps = stepsv1.NewStepsServiceClient(s.all[2])
 }
 

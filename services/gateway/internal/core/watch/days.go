@@ -81,7 +81,7 @@ func (h *Hub) wakeGradually(ctx context.Context, seq fact.Seq) {
 		wakes = append(wakes, func() {
 			u.mu.Lock()
 			defer u.mu.Unlock()
-			s.markLater(Face|Days|Games, seq)
+			s.markLater(Face|Days|Games|Holdings, seq)
 		})
 	}
 	u.mu.Unlock()

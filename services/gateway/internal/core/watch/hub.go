@@ -45,6 +45,7 @@ type Hub struct {
 	watchers map[fact.WearerID][]*Watcher
 	byPin    map[fact.PinID][]*Watcher // the watchers that also wait for tap requests
 	timed    fact.Seq                  // of the last clock fact, or where the hub started
+	editions fact.Seq                  // of the last adoption of editions, or where the hub started
 	ticked   chan struct{}             // holds one token while it is to be seen whether that brought another day or local time
 }
 
@@ -67,7 +68,8 @@ func NewHub(
 ) *Hub {
 	runs, stop := context.WithCancel(context.Background())
 	h := &Hub{
-		log: log, runner: runner, today: today, logger: logger, runs: runs, end: stop, pos: end, timed: end.Seq, Updates: newSubscriptions(),
+		log: log, runner: runner, today: today, logger: logger, runs: runs, end: stop, pos: end, timed: end.Seq, editions: end.Seq,
+		Updates:  newSubscriptions(),
 		watchers: map[fact.WearerID][]*Watcher{}, byPin: map[fact.PinID][]*Watcher{}, ticked: make(chan struct{}, 1),
 	}
 	h.Updates.onFirst = h.tick
@@ -116,6 +118,13 @@ func (h *Hub) Position() fact.Seq {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return h.pos.Seq
+}
+
+// LastEditions returns a sequence from which the hub has read no adoption of editions.
+func (h *Hub) LastEditions() fact.Seq {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.editions
 }
 
 // LastRequest returns the sequence of the last QR half that named the watcher's pin during this watch, or 0.
@@ -200,6 +209,9 @@ func (h *Hub) pass(ctx context.Context, m eventlog.Message) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.pos = m.Position(h.pos.Epoch)
+	if _, adopted := e.Fact.(fact.EditionsAdopted); adopted {
+		h.editions = m.Seq
+	}
 	if e.Fact != nil {
 		h.Updates.factRead(e, wearers)
 	}

@@ -20,7 +20,7 @@ func (u *Subscriptions) factRead(e fact.Entry, wearers []fact.WearerID) {
 	own := Face | Awards
 	switch f := e.Fact.(type) {
 	case fact.FriendshipFormed, fact.FriendshipEnded:
-		own |= Friends | heldRequests
+		own |= Friends | Holdings | heldRequests
 		u.markRelation(wearers[0], wearers[1], e.Seq)
 		u.markRelation(wearers[1], wearers[0], e.Seq)
 	case fact.StepsReported, fact.StepGoalReached:
@@ -40,15 +40,37 @@ func (u *Subscriptions) factRead(e fact.Entry, wearers []fact.WearerID) {
 	case fact.AwardRevoked:
 		u.markAll(Face|Awards, e.Seq)
 	case fact.RulesAdopted:
-		u.markAll(Face|Awards|Days|Requests|Games|Brand, e.Seq)
+		u.markAll(Face|Awards|Days|Requests|Games|Brand|Holdings, e.Seq)
 	case fact.TimePassed: // only the tap service knows when a request expires
 		u.markAll(heldRequests, e.Seq)
 	case fact.TimeCorrected: // it can reopen the Games
 		u.markAll(Requests, e.Seq)
+	case fact.EditionsAdopted:
+		u.markAll(Editions|Holdings, e.Seq)
+	}
+	for _, w := range traders(e.Fact) {
+		u.byWearer.mark(w, Holdings, e.Seq)
 	}
 	for _, w := range wearers {
 		u.byWearer.mark(w, own, e.Seq)
 	}
+}
+
+// traders returns the wearers whose holdings a trading fact may change.
+func traders(f fact.Fact) []fact.WearerID {
+	switch f := f.(type) {
+	case fact.PackOpened:
+		return []fact.WearerID{f.Wearer}
+	case fact.PlaceVisited:
+		return []fact.WearerID{f.Wearer}
+	case fact.CopyOffered:
+		return []fact.WearerID{f.Wearer, f.Friend}
+	case fact.CopiesTraded:
+		return []fact.WearerID{f.From, f.To}
+	case fact.OfferEnded:
+		return []fact.WearerID{f.From, f.To}
+	}
+	return nil
 }
 
 // withdrew marks the lists that may contain a wearer who was erased or restricted, or whose pin was retired.
@@ -105,6 +127,7 @@ func (u *Subscriptions) VaultChanged(c vault.Change) {
 	case restrictionstore.Changed:
 		u.byWearer.mark(c.Wearer, Account|heldRequests, 0)
 		u.withdrew(c.Wearer, 0)
+		u.markAll(Holdings, 0) // a suspension hides the wearer's offers
 	case restrictionstore.SuspensionLifted: // no stream follows the author of a hidden request
 		u.markAll(Requests, 0)
 	case notestore.Changed:

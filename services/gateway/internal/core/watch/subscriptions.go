@@ -9,7 +9,7 @@ import (
 )
 
 // Topics is a set of the parts of a wearer's data that an update stream carries.
-type Topics uint16
+type Topics uint32
 
 // The topics. Every subscription includes Session, which means that its session may have ended.
 const (
@@ -25,6 +25,8 @@ const (
 	Design
 	Scans
 	Announcements
+	Editions
+	Holdings
 	Session
 	// BadgePhone carries no data. It is due until the session's pin is recorded as the one that receives badge requests.
 	BadgePhone

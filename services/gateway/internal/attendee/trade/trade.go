@@ -1,0 +1,179 @@
+// Package trade serves trading pins to attendees. It checks what only a gateway knows: the time, friendships, restrictions and the codes of
+// places. The rewards service decides everything else.
+package trade
+
+import (
+	"context"
+	"crypto/rand"
+	"strings"
+
+	"google.golang.org/grpc/codes"
+
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/serve"
+	"pinfold/internal/serve/gate"
+	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/view"
+	"pinfold/internal/vault/restrictionstore"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
+	tapv1 "pinfold/proto/pinfold/tap/v1"
+	"pinfold/services/gateway"
+	"pinfold/services/gateway/internal/core"
+	"pinfold/services/gateway/internal/core/editions"
+	"pinfold/services/gateway/internal/core/rpcerr"
+)
+
+// Handler implements TradingService.
+type Handler struct {
+	gatewayv1.UnsafeTradingServiceServer
+	*core.App
+}
+
+// A trader is a caller who may submit a command now.
+type trader struct {
+	wearer fact.WearerID
+	order  fact.Order
+	day    fact.Day
+}
+
+func (h *Handler) today() (fact.Day, error) {
+	names, err := h.Names()
+	if err != nil {
+		return 0, err
+	}
+	return rules.DayAt(names.Zone, h.Now()), nil
+}
+
+func (h *Handler) admit(ctx context.Context) (t trader, err error) {
+	token := gate.CallerOf(ctx).Token
+	t.wearer, t.order = token.Wearer, fact.Order{Session: token.Session}
+	if err := h.Runner.Query(func(_ fact.Seq, r view.Reader) error {
+		if _, closes := gateway.Schedule(r); closes != 0 && h.Now() >= closes {
+			return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_CLOSED, "trading: the event closed at %v", closes)
+		}
+		return nil
+	}); err != nil {
+		return t, err
+	}
+	if err := h.Vault.Ready(); err != nil {
+		return t, rpcerr.FromVault(err)
+	}
+	if restrictionstore.IsSuspended(h.Vault, t.wearer) {
+		return t, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_SUSPENDED, "trading: the account is suspended: ask the help desk")
+	}
+	t.day, err = h.today()
+	return t, err
+}
+
+// checkFriend returns an error unless the two are friends, and the friend is not suspended.
+func (h *Handler) checkFriend(ctx context.Context, wearer, friend fact.WearerID) error {
+	req := tapv1.GetPairRequest_builder{Wearer: wearer.String(), Other: friend.String(), MinSeq: uint64(h.Vault.Answered())}
+	pair, err := h.Services.Tap.GetPair(ctx, req.Build())
+	if err == nil && pair.GetFriendship() == 0 { // the replica may lag behind what the caller has seen
+		var head fact.Seq
+		if head, err = h.Editions.Head(ctx); err == nil {
+			req.MinSeq = uint64(head)
+			pair, err = h.Services.Tap.GetPair(ctx, req.Build())
+		}
+	}
+	if err == nil && (pair.GetFriendship() == 0 || restrictionstore.IsSuspended(h.Vault, friend)) {
+		return editions.Refused(fact.TradeNotFriends, 0)
+	}
+	return err
+}
+
+// OpenPack implements TradingService.
+func (h *Handler) OpenPack(ctx context.Context, req *gatewayv1.OpenPackRequest) (*gatewayv1.OpenPackResponse, error) {
+	t, err := h.admit(ctx)
+	if err != nil {
+		return nil, err
+	}
+	command := fact.PackOpened{Wearer: t.wearer, Pack: req.GetPack(), Day: t.day, Order: t.order}
+	_, _ = rand.Read(command.Random[:]) // never fails
+	outcome, _, err := h.Editions.Submit(ctx, command)
+	return gatewayv1.OpenPackResponse_builder{Copies: outcome.GetCopies()}.Build(), err
+}
+
+// VisitPlace implements TradingService.
+func (h *Handler) VisitPlace(ctx context.Context, req *gatewayv1.VisitPlaceRequest) (*gatewayv1.VisitPlaceResponse, error) {
+	t, err := h.admit(ctx)
+	if err != nil {
+		return nil, err
+	}
+	place, err := h.findPlace(ctx, strings.ToLower(strings.ReplaceAll(strings.Join(strings.Fields(req.GetCode()), ""), "-", "")))
+	if err != nil {
+		return nil, err
+	}
+	outcome, again, err := h.Editions.Submit(ctx, fact.PlaceVisited{Wearer: t.wearer, Edition: fact.EditionID(place), Day: t.day, Order: t.order})
+	b := gatewayv1.VisitPlaceResponse_builder{Edition: place, Again: again}
+	for _, c := range outcome.GetCopies() {
+		b.Number = c.GetNumber()
+	}
+	return b.Build(), err
+}
+
+func (h *Handler) findPlace(ctx context.Context, code string) (uint32, error) {
+	for caughtUp := false; code != ""; caughtUp = true {
+		c, err := h.Editions.Current(ctx)
+		if err != nil {
+			return 0, err
+		}
+		for id, label := range c.Labels.GetEditions() {
+			if label.GetCode() == code {
+				return id, nil
+			}
+		}
+		if caughtUp {
+			break
+		}
+		if err := h.Vault.CatchUp(ctx); err != nil { // another gateway may have just stored the code
+			return 0, rpcerr.FromVault(err)
+		}
+	}
+	return 0, editions.Refused(fact.TradeUnknownEdition, 0)
+}
+
+// MakeOffer implements TradingService.
+func (h *Handler) MakeOffer(ctx context.Context, req *gatewayv1.MakeOfferRequest) (*rewardsv1.TradeOffer, error) {
+	friend, err := serve.Wearer("friend", req.GetFriend())
+	if err != nil {
+		return nil, err
+	}
+	t, err := h.admit(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if err := h.checkFriend(ctx, t.wearer, friend); err != nil {
+		return nil, err
+	}
+	outcome, _, err := h.Editions.Submit(ctx, fact.CopyOffered{
+		Wearer: t.wearer, Friend: friend, Copy: eventlog.CopyFromProto(req.GetCopy()), Wanted: fact.EditionID(req.GetWanted()), Order: t.order,
+	})
+	return outcome.GetOffer(), err
+}
+
+// AnswerOffer implements TradingService.
+func (h *Handler) AnswerOffer(ctx context.Context, req *gatewayv1.AnswerOfferRequest) (*rewardsv1.TradeOffer, error) {
+	t, err := h.admit(ctx)
+	if err != nil {
+		return nil, err
+	}
+	command := fact.OfferAnswered{Wearer: t.wearer, Offer: fact.Seq(req.GetOffer()), Accept: req.GetAccept(), Order: t.order}
+	outcome, err := h.Editions.Check(ctx, command)
+	if err != nil || outcome.GetDone() {
+		return outcome.GetOffer(), err
+	}
+	if command.Accept {
+		sender, err := fact.ParseWearerID(outcome.GetOffer().GetSender())
+		if err != nil {
+			return nil, err
+		}
+		if err := h.checkFriend(ctx, t.wearer, sender); err != nil {
+			return nil, err
+		}
+	}
+	outcome, err = h.Editions.Write(ctx, command)
+	return outcome.GetOffer(), err
+}

@@ -1,0 +1,157 @@
+package trading
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"google.golang.org/grpc/codes"
+
+	"pinfold/art/enamel"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/serve"
+	"pinfold/internal/social/card"
+	"pinfold/internal/vault/codestore"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	vaultv1 "pinfold/proto/pinfold/vault/v1"
+	"pinfold/services/gateway/internal/core/editions"
+	"pinfold/services/gateway/internal/core/profile"
+)
+
+const (
+	maxName = 60 // characters
+	// maxSeries keeps the ids of default editions below those that the gateway assigns.
+	maxSeries = enamel.FirstCustomEdition/100 - 1
+	// maxID leaves room for assigned ids above any that a caller chooses.
+	maxID = 1 << 31
+)
+
+// A draft splits an organiser's editions into rules for the log and labels for the vault. It keeps the first error.
+type draft struct {
+	rules  fact.Editions
+	labels vaultv1.TradingLabels_builder
+	err    error
+}
+
+func newDraft(c *editions.Catalogue, req *gatewayv1.SaveTradingRequest) (*draft, error) {
+	form := req.GetEditions()
+	d := &draft{
+		rules: fact.Editions{Off: !form.GetOn(), Packs: fact.Packs{Size: form.GetPackSize(), Waiting: form.GetWaitingPacks(), PerDay: form.GetPacksPerDay()}},
+		labels: vaultv1.TradingLabels_builder{
+			Series: map[uint32]string{}, Editions: map[uint32]*vaultv1.EditionLabel{},
+			LastSeries: c.Labels.GetLastSeries(), LastEdition: max(c.Labels.GetLastEdition(), enamel.FirstCustomEdition-1),
+		},
+	}
+	// The editions in force keep their labels for now, because the fold may still refuse their removal.
+	for _, e := range c.List {
+		d.reserve(e.Series, uint32(e.ID))
+		if label := c.Label(e.ID); label != nil {
+			d.labels.Editions[uint32(e.ID)] = label
+		}
+	}
+	maps.Copy(d.labels.Series, c.Labels.GetSeries())
+	for _, s := range append(form.GetSeries(), gatewayv1.Series_builder{Editions: form.GetPlaces()}.Build()) {
+		d.reserve(s.GetNumber(), 0)
+		for _, e := range s.GetEditions() {
+			d.reserve(0, e.GetId())
+		}
+	}
+	for _, s := range form.GetSeries() {
+		d.addSeries(s, req.GetAttendees())
+	}
+	for _, place := range form.GetPlaces() {
+		first, last := d.days(place.GetId(), place)
+		label := d.add(place, fact.Edition{First: first, Last: last})
+		if label.GetName() == "" {
+			d.fail("name", place.GetId(), "a place needs a name")
+		}
+		label.SetCode(c.Label(fact.EditionID(place.GetId())).GetCode())
+		if label.GetCode() == "" || slices.Contains(req.GetReplaceCodes(), place.GetId()) {
+			label.SetCode(codestore.NewText())
+		}
+	}
+	if err := rules.CheckEditions(d.rules); err != nil {
+		d.fail("editions", 0, "%v", err)
+	}
+	return d, d.err
+}
+
+func (d *draft) fail(field string, edition uint32, format string, args ...any) {
+	metadata := map[string]string{"field": field}
+	if edition != 0 {
+		metadata["edition"] = strconv.FormatUint(uint64(edition), 10)
+	}
+	d.err = cmp.Or(d.err, serve.ErrorTelling(metadata, codes.InvalidArgument, gatewayv1.Reason_REASON_MALFORMED, "%s: %s", field, fmt.Sprintf(format, args...)))
+}
+
+// reserve keeps a series' number and an edition's id from being assigned.
+func (d *draft) reserve(series, edition uint32) {
+	if series > maxSeries || edition > maxID {
+		d.fail("editions", 0, "series %d, edition %d: want at most %d and %d", series, edition, maxSeries, maxID)
+	}
+	d.labels.LastSeries, d.labels.LastEdition = max(d.labels.LastSeries, series), max(d.labels.LastEdition, edition)
+}
+
+func (d *draft) addSeries(s *gatewayv1.Series, attendees uint32) {
+	number := cmp.Or(s.GetNumber(), d.labels.LastSeries+1)
+	if slices.ContainsFunc(d.rules.List, func(e fact.Edition) bool { return e.Series == number }) {
+		d.fail("series", 0, "number %d: want each once", number)
+	}
+	d.reserve(number, 0)
+	d.labels.Series[number] = d.name(0, s.GetName())
+	first, last := d.days(0, s)
+	if len(s.GetEditions()) == 0 {
+		d.rules.List = append(d.rules.List, rules.DefaultSeries(number, attendees, first, last)...)
+	}
+	for _, e := range s.GetEditions() {
+		d.add(e, fact.Edition{Series: number, Weight: e.GetWeight(), First: first, Last: last})
+	}
+}
+
+// add completes an edition from its form, and returns its label.
+func (d *draft) add(form *gatewayv1.Edition, e fact.Edition) *vaultv1.EditionLabel {
+	id := cmp.Or(form.GetId(), d.labels.LastEdition+1)
+	d.reserve(0, id)
+	e.ID, e.Limit = fact.EditionID(id), form.GetLimit()
+	d.rules.List = append(d.rules.List, e)
+	design, standard := profile.DesignFromProto(form.GetDesign()), enamel.ForEdition(id)
+	if err := design.Validate(); err != nil {
+		d.fail("design", form.GetId(), "%v", err)
+	}
+	d.labels.Editions[id] = vaultv1.EditionLabel_builder{Name: d.name(form.GetId(), form.GetName()), Design: profile.DesignToProto(enamel.Design{
+		Shape: cmp.Or(design.Shape, standard.Shape), Metal: cmp.Or(design.Metal, standard.Metal), Palette: cmp.Or(design.Palette, standard.Palette),
+		Pattern: cmp.Or(design.Pattern, standard.Pattern), Motif: cmp.Or(design.Motif, standard.Motif),
+	})}.Build()
+	return d.labels.Editions[id]
+}
+
+func (d *draft) name(edition uint32, text string) string {
+	if text = strings.Join(strings.Fields(card.TidyText(text)), " "); utf8.RuneCountInString(text) > maxName {
+		d.fail("name", edition, "%.80q: want at most %d characters", text, maxName)
+	}
+	return text
+}
+
+func (d *draft) days(edition uint32, form interface {
+	GetFirstDay() string
+	GetLastDay() string
+},
+) (first, last fact.Day) {
+	parse := func(text string) fact.Day {
+		t, err := time.Parse(time.DateOnly, cmp.Or(text, "1970-01-01"))
+		if err != nil || t.Unix() < 0 {
+			d.fail("days", edition, "%.40q: want a date such as 2021-07-23", text)
+		}
+		return fact.Day(t.Unix() / (24 * 60 * 60))
+	}
+	if first, last = parse(form.GetFirstDay()), parse(form.GetLastDay()); last != 0 && last < first {
+		d.fail("days", edition, "%v to %v: want the earlier day first", first, last)
+	}
+	return first, last
+}
