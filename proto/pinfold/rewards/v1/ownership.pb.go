@@ -596,7 +596,8 @@ func (x *TradeOffer) ClearReturned() {
 type TradeOffer_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The offer's id, which is its log sequence.
+	// The offer's id. A restore changes it, so that an app cannot answer an offer that it has not shown. Gateways compute
+	// it as the offer's log sequence plus (epoch - 1) * 2^40.
 	Id uint64
 	// The sender's wearer id.
 	Sender string

@@ -9,7 +9,8 @@ package vaultv1
 import (
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
-	v1 "pinfold/proto/pinfold/card/v1"
+	v11 "pinfold/proto/pinfold/card/v1"
+	v1 "pinfold/proto/pinfold/log/v1"
 	reflect "reflect"
 	unsafe "unsafe"
 )
@@ -28,6 +29,8 @@ type TradingLabels struct {
 	xxx_hidden_Editions    map[uint32]*EditionLabel `protobuf:"bytes,2,rep,name=editions,proto3" protobuf_key:"varint,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	xxx_hidden_LastSeries  uint32                   `protobuf:"varint,3,opt,name=last_series,json=lastSeries,proto3"`
 	xxx_hidden_LastEdition uint32                   `protobuf:"varint,4,opt,name=last_edition,json=lastEdition,proto3"`
+	xxx_hidden_Request     []byte                   `protobuf:"bytes,5,opt,name=request,proto3"`
+	xxx_hidden_Rules       *v1.EditionsAdopted      `protobuf:"bytes,6,opt,name=rules,proto3"`
 	unknownFields          protoimpl.UnknownFields
 	sizeCache              protoimpl.SizeCache
 }
@@ -85,6 +88,20 @@ func (x *TradingLabels) GetLastEdition() uint32 {
 	return 0
 }
 
+func (x *TradingLabels) GetRequest() []byte {
+	if x != nil {
+		return x.xxx_hidden_Request
+	}
+	return nil
+}
+
+func (x *TradingLabels) GetRules() *v1.EditionsAdopted {
+	if x != nil {
+		return x.xxx_hidden_Rules
+	}
+	return nil
+}
+
 func (x *TradingLabels) SetSeries(v map[uint32]string) {
 	x.xxx_hidden_Series = v
 }
@@ -101,6 +118,28 @@ func (x *TradingLabels) SetLastEdition(v uint32) {
 	x.xxx_hidden_LastEdition = v
 }
 
+func (x *TradingLabels) SetRequest(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Request = v
+}
+
+func (x *TradingLabels) SetRules(v *v1.EditionsAdopted) {
+	x.xxx_hidden_Rules = v
+}
+
+func (x *TradingLabels) HasRules() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Rules != nil
+}
+
+func (x *TradingLabels) ClearRules() {
+	x.xxx_hidden_Rules = nil
+}
+
 type TradingLabels_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -112,6 +151,10 @@ type TradingLabels_builder struct {
 	LastSeries uint32
 	// The highest id that an edition has had. Ids are not reused, because pictures are stored by id.
 	LastEdition uint32
+	// The SHA-256 hash of the request that saved these labels.
+	Request []byte
+	// The rules of that request, which a retry submits again. The log has the rules in force.
+	Rules *v1.EditionsAdopted
 }
 
 func (b0 TradingLabels_builder) Build() *TradingLabels {
@@ -122,6 +165,8 @@ func (b0 TradingLabels_builder) Build() *TradingLabels {
 	x.xxx_hidden_Editions = b.Editions
 	x.xxx_hidden_LastSeries = b.LastSeries
 	x.xxx_hidden_LastEdition = b.LastEdition
+	x.xxx_hidden_Request = b.Request
+	x.xxx_hidden_Rules = b.Rules
 	return m0
 }
 
@@ -129,7 +174,7 @@ func (b0 TradingLabels_builder) Build() *TradingLabels {
 type EditionLabel struct {
 	state             protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Name   string                 `protobuf:"bytes,1,opt,name=name,proto3"`
-	xxx_hidden_Design *v1.Design             `protobuf:"bytes,2,opt,name=design,proto3"`
+	xxx_hidden_Design *v11.Design            `protobuf:"bytes,2,opt,name=design,proto3"`
 	xxx_hidden_Code   string                 `protobuf:"bytes,3,opt,name=code,proto3"`
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
@@ -167,7 +212,7 @@ func (x *EditionLabel) GetName() string {
 	return ""
 }
 
-func (x *EditionLabel) GetDesign() *v1.Design {
+func (x *EditionLabel) GetDesign() *v11.Design {
 	if x != nil {
 		return x.xxx_hidden_Design
 	}
@@ -185,7 +230,7 @@ func (x *EditionLabel) SetName(v string) {
 	x.xxx_hidden_Name = v
 }
 
-func (x *EditionLabel) SetDesign(v *v1.Design) {
+func (x *EditionLabel) SetDesign(v *v11.Design) {
 	x.xxx_hidden_Design = v
 }
 
@@ -210,7 +255,7 @@ type EditionLabel_builder struct {
 	// The name of the pin or the place.
 	Name string
 	// The design.
-	Design *v1.Design
+	Design *v11.Design
 	// The code on a place's sign.
 	Code string
 }
@@ -229,13 +274,15 @@ var File_pinfold_vault_v1_trading_proto protoreflect.FileDescriptor
 
 const file_pinfold_vault_v1_trading_proto_rawDesc = "" +
 	"\n" +
-	"\x1epinfold/vault/v1/trading.proto\x12\x10pinfold.vault.v1\x1a\x1cpinfold/card/v1/design.proto\"\xfb\x02\n" +
+	"\x1epinfold/vault/v1/trading.proto\x12\x10pinfold.vault.v1\x1a\x1cpinfold/card/v1/design.proto\x1a\x1cpinfold/log/v1/trading.proto\"\xcc\x03\n" +
 	"\rTradingLabels\x12C\n" +
 	"\x06series\x18\x01 \x03(\v2+.pinfold.vault.v1.TradingLabels.SeriesEntryR\x06series\x12I\n" +
 	"\beditions\x18\x02 \x03(\v2-.pinfold.vault.v1.TradingLabels.EditionsEntryR\beditions\x12\x1f\n" +
 	"\vlast_series\x18\x03 \x01(\rR\n" +
 	"lastSeries\x12!\n" +
-	"\flast_edition\x18\x04 \x01(\rR\vlastEdition\x1a9\n" +
+	"\flast_edition\x18\x04 \x01(\rR\vlastEdition\x12\x18\n" +
+	"\arequest\x18\x05 \x01(\fR\arequest\x125\n" +
+	"\x05rules\x18\x06 \x01(\v2\x1f.pinfold.log.v1.EditionsAdoptedR\x05rules\x1a9\n" +
 	"\vSeriesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\rR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\x1a[\n" +
@@ -249,22 +296,24 @@ const file_pinfold_vault_v1_trading_proto_rawDesc = "" +
 
 var file_pinfold_vault_v1_trading_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
 var file_pinfold_vault_v1_trading_proto_goTypes = []any{
-	(*TradingLabels)(nil), // 0: pinfold.vault.v1.TradingLabels
-	(*EditionLabel)(nil),  // 1: pinfold.vault.v1.EditionLabel
-	nil,                   // 2: pinfold.vault.v1.TradingLabels.SeriesEntry
-	nil,                   // 3: pinfold.vault.v1.TradingLabels.EditionsEntry
-	(*v1.Design)(nil),     // 4: pinfold.card.v1.Design
+	(*TradingLabels)(nil),      // 0: pinfold.vault.v1.TradingLabels
+	(*EditionLabel)(nil),       // 1: pinfold.vault.v1.EditionLabel
+	nil,                        // 2: pinfold.vault.v1.TradingLabels.SeriesEntry
+	nil,                        // 3: pinfold.vault.v1.TradingLabels.EditionsEntry
+	(*v1.EditionsAdopted)(nil), // 4: pinfold.log.v1.EditionsAdopted
+	(*v11.Design)(nil),         // 5: pinfold.card.v1.Design
 }
 var file_pinfold_vault_v1_trading_proto_depIdxs = []int32{
 	2, // 0: pinfold.vault.v1.TradingLabels.series:type_name -> pinfold.vault.v1.TradingLabels.SeriesEntry
 	3, // 1: pinfold.vault.v1.TradingLabels.editions:type_name -> pinfold.vault.v1.TradingLabels.EditionsEntry
-	4, // 2: pinfold.vault.v1.EditionLabel.design:type_name -> pinfold.card.v1.Design
-	1, // 3: pinfold.vault.v1.TradingLabels.EditionsEntry.value:type_name -> pinfold.vault.v1.EditionLabel
-	4, // [4:4] is the sub-list for method output_type
-	4, // [4:4] is the sub-list for method input_type
-	4, // [4:4] is the sub-list for extension type_name
-	4, // [4:4] is the sub-list for extension extendee
-	0, // [0:4] is the sub-list for field type_name
+	4, // 2: pinfold.vault.v1.TradingLabels.rules:type_name -> pinfold.log.v1.EditionsAdopted
+	5, // 3: pinfold.vault.v1.EditionLabel.design:type_name -> pinfold.card.v1.Design
+	1, // 4: pinfold.vault.v1.TradingLabels.EditionsEntry.value:type_name -> pinfold.vault.v1.EditionLabel
+	5, // [5:5] is the sub-list for method output_type
+	5, // [5:5] is the sub-list for method input_type
+	5, // [5:5] is the sub-list for extension type_name
+	5, // [5:5] is the sub-list for extension extendee
+	0, // [0:5] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_vault_v1_trading_proto_init() }
