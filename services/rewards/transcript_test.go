@@ -22,7 +22,7 @@ import (
 //	awards WEARER, totals, thresholds
 //	leaderboard LIMIT [AFTER], rank WEARER, neighbours WEARER N
 //
-// Derived facts are printed as CAUSE/INDEX, what they give, and at how many friends; those about the crowd are counted.
+// Derived facts are printed as CAUSE/INDEX, what they give, and at how many friends; those about the crowd are counted. See also player.trade.
 func TestTranscripts(t *testing.T) {
 	transcript.Run(t, "testdata/*.txt", func(t *testing.T) transcript.Interpreter {
 		p := &player{world: newWorld(t)}
@@ -64,7 +64,9 @@ func (p *player) play(line string) string {
 		cause, index, _ := strings.Cut(a, "/")
 		p.fold(fact.AwardRevoked{Cause: fact.Seq(p.number(cause)), Index: uint32(p.number(index)), Reason: fact.RevokedFraud})
 	default:
-		p.world.read(func(r kv.Reader) { p.ask(r, command, a, b) })
+		if !p.trade(command, words[1:]) {
+			p.world.read(func(r kv.Reader) { p.ask(r, command, a, b) })
+		}
 	}
 	p.world.check()
 	return p.out.String()
@@ -160,7 +162,7 @@ func tell(f fact.Fact) (about, text string) {
 	case fact.MedalAwarded:
 		return nameOf(f.Wearer), fmt.Sprintf("medal %v at %d", f.Medal, f.Friends)
 	}
-	return "", fmt.Sprintf("%#v", f)
+	return tellTrade(f)
 }
 
 func (p *player) tellAwards(a Awards) {
