@@ -120,7 +120,7 @@ func (h *API) exportAnswers(ctx context.Context, e *export) error {
 		}},
 		{&e.Scans, func() (proto.Message, error) { return h.ListScans(ctx, nil) }},
 		{&e.Design, func() (proto.Message, error) { return h.GetDesign(ctx, nil) }},
-		{&e.Trading, func() (proto.Message, error) { return h.trade.HoldingsAt(ctx, uint64(h.app.Hub.Position())) }},
+		{&e.Trading, func() (proto.Message, error) { return h.trade.HoldingsAt(ctx, h.app.Editions.Seen()) }},
 		{&e.Badges, func() (proto.Message, error) { return h.ListMyBadges(ctx, nil) }},
 		{&e.Moderation, func() (proto.Message, error) { return profile.Moderation(h.app.Vault, e.Wearer), nil }},
 		{&e.Awards, func() (proto.Message, error) {

@@ -25,7 +25,7 @@ const (
 
 // ListEditions implements TradingService.
 func (h *Handler) ListEditions(ctx context.Context, _ *gatewayv1.ListEditionsRequest) (*gatewayv1.Editions, error) {
-	c, err := h.Editions.Read(ctx, h.Hub.Position())
+	c, err := h.Editions.Read(ctx, fact.Seq(h.Editions.Seen()))
 	if err != nil {
 		return nil, err
 	}
@@ -37,10 +37,11 @@ func (h *Handler) GetHoldings(ctx context.Context, req *gatewayv1.GetHoldingsReq
 	if err := h.Services.Settle(ctx, req); err != nil {
 		return nil, err
 	}
-	if _, err := h.Editions.Read(ctx, fact.Seq(req.GetMinSeq())); err != nil { // the hub may not have read a first adoption yet
+	minSeq := max(req.GetMinSeq(), h.Editions.Seen())
+	if _, err := h.Editions.Read(ctx, fact.Seq(minSeq)); err != nil { // the hub may not have read a first adoption yet
 		return nil, err
 	}
-	return h.HoldingsAt(ctx, req.GetMinSeq())
+	return h.HoldingsAt(ctx, minSeq)
 }
 
 // HoldingsAt returns the caller's holdings at minSeq or later. Unlike GetHoldings, it does not wait for derived facts.
@@ -63,6 +64,9 @@ func (h *Handler) HoldingsAt(ctx context.Context, minSeq uint64) (*rewardsv1.Hol
 		sender, _ := fact.ParseWearerID(o.GetSender())
 		return restrictionstore.IsSuspended(h.Vault, sender)
 	}))
+	for _, o := range slices.Concat(holdings.GetOffers(), holdings.GetTrades()) {
+		h.withEpoch(o)
+	}
 	return holdings, nil
 }
 
@@ -77,7 +81,7 @@ func (h *Handler) ListSpares(ctx context.Context, req *gatewayv1.ListSparesReque
 		return nil, err
 	}
 	compared, err := h.Services.Ownership.CompareHoldings(ctx, rewardsv1.CompareHoldingsRequest_builder{
-		Wearer: wearer.String(), Others: friends, MinSeq: max(req.GetMinSeq(), uint64(h.Hub.Position())),
+		Wearer: wearer.String(), Others: friends, MinSeq: max(req.GetMinSeq(), h.Editions.Seen()),
 	}.Build())
 	if err != nil {
 		return nil, err

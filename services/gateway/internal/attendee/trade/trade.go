@@ -135,6 +135,18 @@ func (h *Handler) findPlace(ctx context.Context, code string) (uint32, error) {
 	return 0, editions.Refused(fact.TradeUnknownEdition, 0)
 }
 
+// epochShift is the position of the epoch in an offer's id. A restore reuses the sequences of lost facts, so a sequence alone could name an
+// offer that the app has never shown.
+const epochShift = 40
+
+// withEpoch turns the sequence in an offer from the rewards service into the id that apps use. They are equal until the first restore.
+func (h *Handler) withEpoch(o *rewardsv1.TradeOffer) *rewardsv1.TradeOffer {
+	if o != nil {
+		o.SetId(uint64(h.Epoch-1)<<epochShift | o.GetId())
+	}
+	return o
+}
+
 // MakeOffer implements TradingService.
 func (h *Handler) MakeOffer(ctx context.Context, req *gatewayv1.MakeOfferRequest) (*rewardsv1.TradeOffer, error) {
 	friend, err := serve.Wearer("friend", req.GetFriend())
@@ -151,7 +163,7 @@ func (h *Handler) MakeOffer(ctx context.Context, req *gatewayv1.MakeOfferRequest
 	outcome, _, err := h.Editions.Submit(ctx, fact.CopyOffered{
 		Wearer: t.wearer, Friend: friend, Copy: eventlog.CopyFromProto(req.GetCopy()), Wanted: fact.EditionID(req.GetWanted()), Order: t.order,
 	})
-	return outcome.GetOffer(), err
+	return h.withEpoch(outcome.GetOffer()), err
 }
 
 // AnswerOffer implements TradingService.
@@ -160,10 +172,13 @@ func (h *Handler) AnswerOffer(ctx context.Context, req *gatewayv1.AnswerOfferReq
 	if err != nil {
 		return nil, err
 	}
-	command := fact.OfferAnswered{Wearer: t.wearer, Offer: fact.Seq(req.GetOffer()), Accept: req.GetAccept(), Order: t.order}
+	if req.GetOffer()>>epochShift != uint64(h.Epoch-1) {
+		return nil, editions.Refused(fact.TradeOfferEnded, 0)
+	}
+	command := fact.OfferAnswered{Wearer: t.wearer, Offer: fact.Seq(req.GetOffer() % (1 << epochShift)), Accept: req.GetAccept(), Order: t.order}
 	outcome, err := h.Editions.Check(ctx, command)
 	if err != nil || outcome.GetDone() {
-		return outcome.GetOffer(), err
+		return h.withEpoch(outcome.GetOffer()), err
 	}
 	if command.Accept {
 		sender, err := fact.ParseWearerID(outcome.GetOffer().GetSender())
@@ -175,5 +190,5 @@ func (h *Handler) AnswerOffer(ctx context.Context, req *gatewayv1.AnswerOfferReq
 		}
 	}
 	outcome, err = h.Editions.Write(ctx, command)
-	return outcome.GetOffer(), err
+	return h.withEpoch(outcome.GetOffer()), err
 }

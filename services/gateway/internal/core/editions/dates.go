@@ -21,7 +21,7 @@ func (s *Source) FollowDates(ctx context.Context, before fact.Rules, after fact.
 	}
 	ctx, cancel := context.WithTimeout(ctx, followTimeout)
 	defer cancel()
-	c, err := s.Current(ctx)
+	c, err := s.Latest(ctx)
 	if err != nil || !maps.Equal(schedule(c.List), was) {
 		return err
 	}

@@ -39,7 +39,8 @@ type Source struct {
 	Hub       *watch.Hub
 	Vault     *vault.Vault
 
-	latest atomic.Pointer[Catalogue]
+	latest  atomic.Pointer[Catalogue]
+	written atomic.Uint64 // the sequence of this gateway's last command
 }
 
 // Catalogue is one state of the editions. It is shared, and must not be modified.
@@ -81,8 +82,22 @@ func (s *Source) Read(ctx context.Context, minSeq fact.Seq) (*Catalogue, error) 
 		return nil, fmt.Errorf("read the labels of the editions: %w", err)
 	}
 	c.LabelsVersion = setting.Version
-	s.latest.Store(c)
+	if r != nil { // another replica may already be upgraded
+		s.latest.Store(c)
+	}
 	return c, nil
+}
+
+// Latest returns the catalogue with every change that any gateway has confirmed.
+func (s *Source) Latest(ctx context.Context) (*Catalogue, error) {
+	if err := s.Vault.CatchUp(ctx); err != nil {
+		return nil, rpcerr.FromVault(err)
+	}
+	head, err := s.Head(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return s.Read(ctx, head)
 }
 
 // Label returns an edition's label, or nil.

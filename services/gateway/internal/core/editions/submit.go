@@ -22,7 +22,7 @@ type Outcome = rewardsv1.GetOutcomeResponse
 // out of the log. The fold still decides those that race.
 func (s *Source) Check(ctx context.Context, command fact.Fact) (*Outcome, error) {
 	o, err := s.outcome(ctx, command, 0, 0)
-	if err == nil && o.GetRefusal() != 0 { // the replica may lag behind what the caller has seen
+	if err == nil && (o.GetDone() || o.GetRefusal() != 0) { // the replica may lag behind what the caller has seen
 		var head fact.Seq
 		if head, err = s.Head(ctx); err == nil {
 			o, err = s.outcome(ctx, command, 0, head)
@@ -37,8 +37,14 @@ func (s *Source) Write(ctx context.Context, command fact.Fact) (*Outcome, error)
 	if err != nil {
 		return nil, err
 	}
+	for last := s.written.Load(); last < seq && !s.written.CompareAndSwap(last, seq); {
+		last = s.written.Load()
+	}
 	return orRefusal(s.outcome(ctx, command, seq, 0))
 }
+
+// Seen returns the sequence that a read must reflect. It includes every command that this gateway has confirmed.
+func (s *Source) Seen() uint64 { return max(s.written.Load(), uint64(s.Hub.Position())) }
 
 // Submit checks a command, and writes it unless an equal one has taken effect.
 func (s *Source) Submit(ctx context.Context, command fact.Fact) (o *Outcome, repeated bool, err error) {
@@ -91,7 +97,7 @@ var explanations = map[fact.TradeRefusal]string{
 	fact.TradeNotOwner:       "the sender no longer owns the offered pin",
 	fact.TradeOfferPending:   "another offer to this friend is open: withdraw it first",
 	fact.TradeTooManyOffers:  "too many offers are open: withdraw one, or wait for an answer",
-	fact.TradeOfferEnded:     "the offer has ended",
+	fact.TradeOfferEnded:     "the offer has ended, or its id is from before a restore: read the holdings again",
 	fact.TradeLacksWanted:    "the recipient does not have the wanted pin",
 	fact.TradeStale:          "someone else has changed the editions: review them and try again",
 	fact.TradeHasCopies:      "the edition has copies: keep it in its series, with a limit between the issued copies and its current limit",
