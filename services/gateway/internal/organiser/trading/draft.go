@@ -17,6 +17,7 @@ import (
 	"pinfold/internal/domain/rules"
 	"pinfold/internal/serve"
 	"pinfold/internal/social/card"
+	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault/codestore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
@@ -48,8 +49,9 @@ func newDraft(c *editions.Catalogue, req *gatewayv1.SaveTradingRequest) (*draft,
 			LastSeries: c.Labels.GetLastSeries(), LastEdition: max(c.Labels.GetLastEdition(), enamel.FirstCustomEdition-1),
 		},
 	}
-	// The editions in force keep their labels for now, because the fold may still refuse their removal.
-	for _, e := range c.List {
+	// The editions in force keep their labels for now, because the fold may still refuse their removal. So do those of the last save,
+	// whose rules may still be in flight.
+	for _, e := range slices.Concat(c.List, eventlog.EditionsFromProto(c.Labels.GetRules()).List) {
 		d.reserve(e.Series, uint32(e.ID))
 		if label := c.Label(e.ID); label != nil {
 			d.labels.Editions[uint32(e.ID)] = label
@@ -59,6 +61,9 @@ func newDraft(c *editions.Catalogue, req *gatewayv1.SaveTradingRequest) (*draft,
 	for _, s := range append(form.GetSeries(), gatewayv1.Series_builder{Editions: form.GetPlaces()}.Build()) {
 		d.reserve(s.GetNumber(), 0)
 		for _, e := range s.GetEditions() {
+			if id := e.GetId(); id > maxID && !c.Has(fact.EditionID(id)) {
+				d.fail("editions", 0, "edition %d: want an id of at most %d", id, uint32(maxID))
+			}
 			d.reserve(0, e.GetId())
 		}
 	}
@@ -92,8 +97,8 @@ func (d *draft) fail(field string, edition uint32, format string, args ...any) {
 
 // reserve keeps a series' number and an edition's id from being assigned.
 func (d *draft) reserve(series, edition uint32) {
-	if series > maxSeries || edition > maxID {
-		d.fail("editions", 0, "series %d, edition %d: want at most %d and %d", series, edition, maxSeries, maxID)
+	if series > maxSeries {
+		d.fail("series", 0, "number %d: want at most %d", series, maxSeries)
 	}
 	d.labels.LastSeries, d.labels.LastEdition = max(d.labels.LastSeries, series), max(d.labels.LastEdition, edition)
 }
@@ -107,6 +112,9 @@ func (d *draft) addSeries(s *gatewayv1.Series, attendees uint32) {
 	d.labels.Series[number] = d.name(0, s.GetName())
 	first, last := d.days(0, s)
 	if len(s.GetEditions()) == 0 {
+		if attendees == 0 {
+			d.fail("attendees", 0, "missing: give the expected number, for the limits of a new series")
+		}
 		d.rules.List = append(d.rules.List, rules.DefaultSeries(number, attendees, first, last)...)
 	}
 	for _, e := range s.GetEditions() {

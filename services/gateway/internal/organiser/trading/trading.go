@@ -2,7 +2,9 @@
 package trading
 
 import (
+	"bytes"
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 
@@ -11,9 +13,11 @@ import (
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/rules"
 	"pinfold/internal/serve"
+	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/storage/view"
 	"pinfold/internal/vault/settingstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	vaultv1 "pinfold/proto/pinfold/vault/v1"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/core"
 	"pinfold/services/gateway/internal/core/editions"
@@ -23,23 +27,11 @@ import (
 // Handler implements the trading calls of OrganiserService.
 type Handler struct{ *core.App }
 
-// latest returns the catalogue with every change that any gateway has confirmed.
-func (h *Handler) latest(ctx context.Context) (*editions.Catalogue, error) {
-	if err := h.Vault.CatchUp(ctx); err != nil {
-		return nil, rpcerr.FromVault(err)
-	}
-	head, err := h.Editions.Head(ctx)
-	if err != nil {
-		return nil, err
-	}
-	return h.Editions.Read(ctx, head)
-}
-
 func versionOf(c *editions.Catalogue) string { return fmt.Sprintf("%d.%d", c.Adopted, c.LabelsVersion) }
 
 // GetTrading implements OrganiserService.
 func (h *Handler) GetTrading(ctx context.Context, req *gatewayv1.GetTradingRequest) (*gatewayv1.TradingSetup, error) {
-	latest, err := h.latest(ctx)
+	latest, err := h.Editions.Latest(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -48,6 +40,9 @@ func (h *Handler) GetTrading(ctx context.Context, req *gatewayv1.GetTradingReque
 		if err := h.Runner.Query(func(_ fact.Seq, r view.Reader) error {
 			inForce, _ := gateway.RulesInForce(r)
 			c.Editions = rules.DefaultEditions(inForce, req.GetAttendees())
+			if c.Adopted != 0 {
+				c.Off, c.Packs = latest.Off, latest.Packs
+			}
 			return nil
 		}); err != nil {
 			return nil, err
@@ -69,12 +64,36 @@ func (h *Handler) GetTrading(ctx context.Context, req *gatewayv1.GetTradingReque
 	return b.Build(), nil
 }
 
-// SaveTrading implements OrganiserService. It stores the labels before the rules, so that no app sees an edition without its name.
+// SaveTrading implements OrganiserService. It stores the labels before the rules, so that no app sees an edition without its name. The
+// labels also record the request and its rules. That orders concurrent saves, and lets a retry finish an interrupted one.
 func (h *Handler) SaveTrading(ctx context.Context, req *gatewayv1.SaveTradingRequest) (*gatewayv1.TradingSetup, error) {
-	c, err := h.latest(ctx)
+	c, err := h.Editions.Latest(ctx)
 	if err != nil {
 		return nil, err
 	}
+	encoded, err := proto.MarshalOptions{Deterministic: true}.Marshal(req)
+	if err != nil {
+		return nil, err
+	}
+	labels := c.Labels
+	if request := sha256.Sum256(encoded); !bytes.Equal(labels.GetRequest(), request[:]) {
+		if labels, err = h.saveLabels(ctx, c, req, request[:]); err != nil {
+			return nil, err
+		}
+	}
+	if _, _, err := h.Editions.Submit(ctx, adoptionOf(ctx, labels)); err != nil {
+		return nil, err
+	}
+	return h.GetTrading(ctx, nil)
+}
+
+func adoptionOf(ctx context.Context, labels *vaultv1.TradingLabels) fact.EditionsAdopted {
+	saved := labels.GetRules()
+	return fact.EditionsAdopted{Editions: eventlog.EditionsFromProto(saved), After: fact.Seq(saved.GetAfter()), Order: core.OrderOf(ctx)}
+}
+
+// saveLabels stores the labels of a request, unless the fold would refuse its rules.
+func (h *Handler) saveLabels(ctx context.Context, c *editions.Catalogue, req *gatewayv1.SaveTradingRequest, hash []byte) (*vaultv1.TradingLabels, error) {
 	if req.GetVersion() != versionOf(c) {
 		return nil, editions.Refused(fact.TradeStale, 0)
 	}
@@ -82,17 +101,17 @@ func (h *Handler) SaveTrading(ctx context.Context, req *gatewayv1.SaveTradingReq
 	if err != nil {
 		return nil, err
 	}
-	adoption := fact.EditionsAdopted{Editions: d.rules, After: c.Adopted, Order: core.OrderOf(ctx)}
-	checked, err := h.Editions.Check(ctx, adoption)
-	if err != nil {
+	d.labels.Request, d.labels.Rules = hash, eventlog.EditionsToProto(d.rules, c.Adopted)
+	labels := d.labels.Build()
+	if _, err := h.Editions.Check(ctx, adoptionOf(ctx, labels)); err != nil {
 		return nil, err
 	}
-	labels, err := proto.MarshalOptions{Deterministic: true}.Marshal(d.labels.Build())
+	value, err := proto.MarshalOptions{Deterministic: true}.Marshal(labels)
 	if err != nil {
 		return nil, err
 	}
 	switch _, err := settingstore.Put(ctx, h.Vault, settingstore.Setting{
-		Name: editions.Setting, Version: c.LabelsVersion, Saved: true, Value: labels, By: adoption.Operator, At: h.Now(),
+		Name: editions.Setting, Version: c.LabelsVersion, Saved: true, Value: value, By: core.OrderOf(ctx).Operator, At: h.Now(),
 	}); {
 	case errors.Is(err, settingstore.ErrStale):
 		return nil, editions.Refused(fact.TradeStale, 0)
@@ -101,10 +120,5 @@ func (h *Handler) SaveTrading(ctx context.Context, req *gatewayv1.SaveTradingReq
 	case err != nil:
 		return nil, rpcerr.FromVault(err)
 	}
-	if !checked.GetDone() {
-		if _, err := h.Editions.Write(ctx, adoption); err != nil {
-			return nil, err
-		}
-	}
-	return h.GetTrading(ctx, nil)
+	return labels, nil
 }
