@@ -14,6 +14,7 @@
 // The phones are not production code: this package implements them. A phone stores each statement until it receives a response. It delivers
 // statements out of order and repeatedly, and also delivers other wearers' halves. After a restore, it redelivers the statements that the
 // earlier epoch accepted. Phones also scan QR codes, read the resulting tap requests from a gateway, and accept them.
+// Trading commands enter the log directly, and are based on a replica that may be behind.
 //
 // # Faults
 //
@@ -34,6 +35,7 @@
 //   - Every half has exactly one outcome.
 //   - Every view and every API response matched the state of that replay at the same sequence.
 //   - Every acknowledged statement is in the log.
+//   - Each trading pin is issued once, within its limit, and only its owner gives it away.
 //
 // At the end of a run, it also checks that every QR tap request has been answered and that no QR tap has formed two friendships.
 package world

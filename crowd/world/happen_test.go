@@ -38,6 +38,9 @@ func ruling() fact.Rules {
 // begin lets the log begin, and starts everything.
 func (w *world) begin() {
 	w.write(fact.RulesAdopted{Rules: ruling()}, fact.TimePassed{Time: w.wall()})
+	if w.rng.IntN(4) > 0 { // otherwise an organiser turns trading on later
+		w.write(fact.EditionsAdopted{Editions: editions(3)})
+	}
 	w.addServices()
 	w.addPeople(5 + w.rng.IntN(5))
 	for _, s := range w.slots {
@@ -67,6 +70,9 @@ func (w *world) write(facts ...fact.Fact) {
 
 // happen lets something happen that no process does.
 func (w *world) happen() {
+	if w.rng.IntN(8) == 0 {
+		w.trade()
+	}
 	p := w.anyone()
 	switch n := w.rng.IntN(100); {
 	case n < 8:

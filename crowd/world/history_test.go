@@ -140,10 +140,12 @@ type replay struct {
 	expected map[fact.Family][]fact.Record
 	halves   uint64
 	held     map[string]bool // statements
+	copies   ledger
 }
 
 func (w *world) check(whole bool) error {
 	r := &replay{cores: []fold.Core{tap.Core{}, rewards.Core{}, steps.Core{}, gateway.Core{}}, expected: map[fact.Family][]fact.Record{}, held: map[string]bool{}}
+	r.copies = newLedger()
 	for range r.cores {
 		r.views = append(r.views, view.NewMemory())
 	}
@@ -189,6 +191,9 @@ func (r *replay) fold(m eventlog.Message) error {
 			return fmt.Errorf("sequence %d holds %T %v, and the log does not lead to that there", m.Seq, e.Fact, e.Derivation)
 		}
 		r.expected[m.Family] = next[1:]
+	}
+	if err := r.copies.enter(e); err != nil {
+		return err
 	}
 	if raw := statementIn(m); raw != nil {
 		r.held[string(raw)] = true
@@ -263,7 +268,7 @@ func (w *world) checkEnd(r *replay) error {
 			}
 		}
 	}
-	return nil
+	return r.views[1].View(func(v view.Reader) error { return r.copies.compare(v, w.people) })
 }
 
 func messages(log *eventlog.Memory) []eventlog.Message {

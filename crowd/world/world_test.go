@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"pinfold/internal/domain/fact"
 	"pinfold/internal/storage/fold/foldtest"
 	"pinfold/internal/testkit/testseed"
 )
@@ -24,9 +25,10 @@ var (
 
 // outcome is what became of one world.
 type outcome struct {
-	steps int
-	trace uint64 // of all steps, and of the log
-	err   error  // what did not hold
+	steps  int
+	trades int    // in the final log
+	trace  uint64 // of all steps, and of the log
+	err    error  // what did not hold
 }
 
 // simulate runs the world of the seed. In every fourth the log loses its end under processes that run. Each step is told to
@@ -37,6 +39,11 @@ func simulate(t *testing.T, seed uint64, broken mutation, tell func(string)) (o 
 		o.err = w.run(*stepsFlag)
 		for _, m := range messages(w.log) {
 			_, _ = w.trace.Write(m.Payload) // never fails
+			if e, err := m.Decode(); err == nil {
+				if _, traded := e.Fact.(fact.CopiesTraded); traded {
+					o.trades++
+				}
+			}
 		}
 		o.steps, o.trace = w.steps, w.trace.Sum64()
 	})
@@ -106,7 +113,7 @@ func TestMutations(t *testing.T) {
 func TestWorlds(t *testing.T) {
 	first, began := *seedFlag, time.Now()
 	t.Logf("first seed %d", first)
-	var worlds, steps atomic.Int64
+	var worlds, steps, trades atomic.Int64
 	t.Run("on", func(t *testing.T) {
 		for n := range runtime.GOMAXPROCS(0) {
 			t.Run(fmt.Sprint("processor ", n), func(t *testing.T) {
@@ -119,6 +126,7 @@ func TestWorlds(t *testing.T) {
 					seed := first + uint64(i-1)
 					o := simulate(t, seed, mutation{}, tell)
 					steps.Add(int64(o.steps))
+					trades.Add(int64(o.trades))
 					if o.err != nil {
 						report(t, seed, o.err)
 					}
@@ -126,6 +134,9 @@ func TestWorlds(t *testing.T) {
 			})
 		}
 	})
+	if *seedsFlag >= 20 && trades.Load() == 0 {
+		t.Error("no trade was completed")
+	}
 	took := time.Since(began).Seconds()
-	t.Logf("%d worlds, %d steps in %.0f s: %.0f steps a second", *seedsFlag, steps.Load(), took, float64(steps.Load())/took)
+	t.Logf("%d worlds, %d trades, %d steps in %.0f s: %.0f steps a second", *seedsFlag, trades.Load(), steps.Load(), took, float64(steps.Load())/took)
 }
