@@ -1,0 +1,102 @@
+package fault
+
+import (
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"pinfold/cmd/internal/cli/servecmd"
+	"pinfold/cmd/internal/harness"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/testkit/eventtest"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+)
+
+// TestRestoreTrading trades after a backup, restores it, and continues with apps that remember the lost facts.
+func TestRestoreTrading(t *testing.T) {
+	t.Parallel()
+	ctx, lost, backups := t.Context(), t.TempDir(), filepath.Join(t.TempDir(), "backups")
+	e := &harness.CodeEvent{T: t}
+	e.Start(lost)
+	board := eventtest.NewTradingBoard(t, e.Organiser(t))
+	signs := board.Save(eventtest.AddPlaces(0, "Red", "Blue")).GetSigns()
+	people := eventtest.People(1, 4)
+	e.Enrol(t, people...)
+	var apps [4]eventtest.Trader
+	var pins [4]fact.Copy
+	for i, p := range people {
+		apps[i] = eventtest.AppOf(t, p).Trader()
+		if pins[i] = apps[i].Visit(signs[min(i, 1)]); i > 0 {
+			apps[0].Has(e.Befriend(t, people[0], p))
+		}
+	}
+	ann, ben, blocked, erased := apps[0], apps[1], apps[2], apps[3]
+	swap := ann.Offer(ben, pins[0], pins[1].Edition)
+	blocked.Offer(ann, pins[2], 0)
+	erased.Offer(ann, pins[3], 0)
+	harness.MustRun(t, "backup", "--data", lost, "--out", backups)
+
+	e.Must(ben.Answer(swap, true))
+	ann.Pack(1)
+	ann.Pack(2)
+	ann.Pack(3)
+	_, err := ann.Block(ctx, blocked.Wearer(), 0, ann.Device.Counter())
+	e.Must(err)
+	e.Must(erased.EraseMe(ctx))
+	newer := board.Save(eventtest.AddPlaces(0, "Newer")).GetSigns()[2]
+	var lostGifts []uint64
+	for range 6 { // five facts apart, so that offers that are three apart reuse a sequence
+		lostGifts = append(lostGifts, ben.Offer(ann, pins[0], 0))
+		e.Must(ben.Answer(lostGifts[len(lostGifts)-1], false))
+		ben.Has(e.Befriend(t, people[0], people[1]))
+	}
+	e.Stop()
+
+	data, _ := e.Restore(backups, lost, "--withdrawals", filepath.Join(lost, "withdrawals"))
+	e.Start(data, func(c *servecmd.UpCommand) { c.Join = true })
+	for _, p := range people[:3] {
+		e.Must(e.Pair(ctx, p))
+	}
+	ann, ben, blocked = eventtest.AppOf(t, people[0]).Trader(), eventtest.AppOf(t, people[1]).Trader(), eventtest.AppOf(t, people[2]).Trader()
+	end, _ := e.LogEnd(t)
+	for i, app := range []eventtest.Trader{ann, ben, blocked} {
+		app.WantPins(end, pins[i])
+	}
+	restored := ann.Has(end)
+	if len(restored.GetOffers()) != 1 || restored.GetOffers()[0].GetRecipient() != ben.ID() || len(restored.GetTrades()) != 0 {
+		t.Fatalf("got %v, want only the offer to Ben, open again", restored)
+	}
+	for _, pack := range []uint32{3, 4} {
+		_, err = ann.TryPack(pack)
+		eventtest.WantTradeRefused(t, "a pack number from before the restore", err, fact.TradeNoPack)
+	}
+	_, err = ann.TryVisit(newer.GetCode())
+	eventtest.WantTradeRefused(t, "a sign that is newer than the backup", err, fact.TradeUnknownEdition)
+
+	// Ben asks for Ann's pin, until his offer has the sequence of a gift that her app may still show.
+	for reused := false; !reused; {
+		offer := ben.Offer(ann, pins[1], pins[0].Edition)
+		seq := offer % (1 << 40)
+		if seq > slices.Max(lostGifts) {
+			t.Fatalf("no offer has reused one of the sequences %v", lostGifts)
+		}
+		if reused = slices.Contains(lostGifts, seq); reused {
+			eventtest.WantTradeRefused(t, "a gift from before the restore", ann.Answer(seq, true), fact.TradeOfferEnded)
+			ann.WantPins(0, pins[0])
+		}
+		e.Must(ben.Answer(offer, false))
+	}
+
+	e.Must(ben.Answer(restored.GetOffers()[0].GetId(), true))
+	ann.WantPins(0, append(ann.Pack(restored.GetNextPack()), pins[1])...)
+	ben.WantPins(0, pins[0])
+	if got := blocked.Visit(signs[0]); got != (fact.Copy{Edition: pins[0].Edition, Number: 2}) {
+		t.Errorf("a printed sign: got %v, want the second copy", got)
+	}
+	if got := eventtest.NewTradingBoard(t, e.Organiser(t)).Get(0).GetEditions().GetPlaces(); !slices.EqualFunc(got, []string{"Red", "Blue"},
+		func(p *gatewayv1.Edition, name string) bool { return p.GetName() == name }) {
+		t.Errorf("got the places %v, want those of the backup", got)
+	}
+	e.Stop()
+	harness.VerifyStopped(t, data, harness.NewReceipts())
+}
