@@ -42,7 +42,7 @@ var readers = [...]struct {
 	{watch.Brand, (*reading).brand},
 	{watch.Announcements, (*reading).announcements},
 	{watch.Editions, (*reading).editions},
-	{watch.Holdings, (*reading).holdings},
+	{watch.Holdings | watch.Packs, (*reading).holdings},
 	{watch.Friends | watch.Requests | watch.Scans, (*reading).people},
 }
 
@@ -58,6 +58,7 @@ type subscriber struct {
 	owners            scanOwners    // owned by the people reader
 	badges            digest        // owned by the people reader; of the badges with which the requests were verified
 	zone              *stepsv1.Zone // owned by the games reader
+	packs             uint32        // owned by the holdings reader; unopened at its last read
 }
 
 // reading is one run of a reader.

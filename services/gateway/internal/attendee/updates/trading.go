@@ -1,6 +1,10 @@
 package updates
 
-import "context"
+import (
+	"context"
+
+	"pinfold/services/gateway/internal/core/watch"
+)
 
 func (r *reading) editions(ctx context.Context) error {
 	if r.Vault.Fresh(0) != nil {
@@ -20,9 +24,17 @@ func (r *reading) holdings(ctx context.Context) error {
 	if r.Vault.Fresh(0) != nil {
 		return errNoVault
 	}
+	if r.due == watch.Packs {
+		if catalogue, err := r.Editions.Current(ctx); err != nil || r.packs >= catalogue.Packs.Waiting {
+			return err
+		}
+	}
 	holdings, err := r.Trade.HoldingsAt(ctx, r.seq)
-	if err == nil && r.responseDiffers("holdings", holdings) {
+	if err != nil {
+		return err
+	}
+	if r.packs = holdings.GetPacks(); r.responseDiffers("holdings", holdings) {
 		r.update.SetHoldings(holdings)
 	}
-	return err
+	return nil
 }

@@ -56,7 +56,7 @@ const (
 var topicsByName = map[string]watch.Topics{
 	"face": watch.Face, "awards": watch.Awards, "days": watch.Days, "friends": watch.Friends, "requests": watch.Requests,
 	"card": watch.Card, "design": watch.Design, "account": watch.Account, "games": watch.Games, "brand": watch.Brand, "scans": watch.Scans,
-	"announcements": watch.Announcements, "editions": watch.Editions, "holdings": watch.Holdings,
+	"announcements": watch.Announcements, "editions": watch.Editions, "holdings": watch.Holdings | watch.Packs,
 }
 
 // optIn is the topics that released apps do not expect.

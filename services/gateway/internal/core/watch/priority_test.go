@@ -29,7 +29,7 @@ func TestUrgentTopics(t *testing.T) {
 	befriend()
 	check("a tap while catching up", Session-1, Face|Requests)
 	befriend()
-	check("a tap", Face|Awards|Friends|Scans, Face|Awards|Friends|Scans)
+	check("a tap", Face|Awards|Friends|Scans|Packs, Face|Awards|Friends|Scans|Packs)
 	s.Follow(friend)
 	u.MarkAll(Brand, 0)
 	u.VaultChanged(vault.Change{Kind: cardstore.Changed, Wearer: friend})

@@ -20,7 +20,7 @@ func (u *Subscriptions) factRead(e fact.Entry, wearers []fact.WearerID) {
 	own := Face | Awards
 	switch f := e.Fact.(type) {
 	case fact.FriendshipFormed, fact.FriendshipEnded:
-		own |= Friends | Holdings | heldRequests
+		own |= Friends | Packs | heldRequests
 		u.markRelation(wearers[0], wearers[1], e.Seq)
 		u.markRelation(wearers[1], wearers[0], e.Seq)
 	case fact.StepsReported, fact.StepGoalReached:

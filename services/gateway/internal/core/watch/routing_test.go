@@ -41,7 +41,18 @@ func TestRouting(t *testing.T) {
 	read(fact.TimePassed{})
 	check("time", Requests, Requests, 0)
 	read(fact.FriendshipFormed{}, first, third)
-	check("a friendship", Face|Awards|Friends|Requests|Scans, 0, Face|Awards|Friends|Scans)
+	check("a friendship", Face|Awards|Friends|Requests|Scans|Packs, 0, Face|Awards|Friends|Scans|Packs)
+	for _, f := range []fact.Fact{
+		fact.CopyOffered{Wearer: first, Friend: third}, fact.CopiesTraded{From: first, To: third}, fact.OfferEnded{From: first, To: third},
+	} {
+		read(f)
+		check("an offer or its end", Holdings, 0, Holdings)
+	}
+	read(fact.PackOpened{Wearer: first})
+	read(fact.PlaceVisited{Wearer: third})
+	check("a pack and a visit", Holdings, 0, Holdings)
+	read(fact.EditionsAdopted{})
+	check("editions", Editions|Holdings, Editions|Holdings, Editions|Holdings)
 	read(fact.StepsReported{}, third)
 	check("steps", 0, 0, Face|Days)
 	read(fact.Blocked{Wearer: first, Other: third})

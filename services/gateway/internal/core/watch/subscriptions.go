@@ -27,6 +27,8 @@ const (
 	Announcements
 	Editions
 	Holdings
+	// Packs is for a new friend, which changes the holdings only if the wearer has room for a pack.
+	Packs
 	Session
 	// BadgePhone carries no data. It is due until the session's pin is recorded as the one that receives badge requests.
 	BadgePhone
@@ -191,7 +193,7 @@ func (s *Subscription) Woken() <-chan struct{} { return s.wake }
 func (s *Subscription) Pending() (changed, urgent Topics) {
 	s.owner.mu.Lock()
 	defer s.owner.mu.Unlock()
-	return s.changed, s.urgent &^ (s.unread & (Friends | Awards | Scans))
+	return s.changed, s.urgent &^ (s.unread & (Friends | Awards | Scans | Packs))
 }
 
 // Take returns and clears the changed topics, except for the busy ones. Read them at seq or later.
