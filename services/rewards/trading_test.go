@@ -96,7 +96,8 @@ func (d *dealer) next() fact.Fact {
 		}
 		return f
 	case n < 110:
-		return fact.PlaceVisited{Wearer: a, Edition: d.anyEdition(), Day: d.day}
+		places := slices.DeleteFunc(slices.Clone(d.rules.List), func(e fact.Edition) bool { return e.Series != 0 })
+		return fact.PlaceVisited{Wearer: a, Edition: mostly(d, pick(d, places...).ID, d.anyEdition()), Day: d.day}
 	case n < 160:
 		f := fact.CopyOffered{Wearer: a, Friend: mostly(d, b, a), Copy: mostly(d, pick(d, d.copies(a)...), pick(d, d.copies(b)...))}
 		f.Wanted = mostly(d, pick(d, d.copies(b)...).Edition, 0, d.anyEdition())

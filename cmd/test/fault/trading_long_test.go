@@ -93,9 +93,8 @@ func TestUpgradeToTrading(t *testing.T) {
 		}
 		const want = "written by a newer version"
 		eventtest.Await(t, "the old "+f.Service+" to stop", func() bool { return strings.Contains(harness.ReadText(t, f.Log.Name()), want) })
-		err := f.Cmd.Wait()
-		if t.Logf("the old %s: %v: %s", f.Service, err, harness.Tail([]byte(harness.ReadText(t, f.Log.Name())), 300)); f.Cmd.ProcessState.ExitCode() != cmdutil.ExitFailed {
-			t.Errorf("want exit code %d", cmdutil.ExitFailed)
+		if err := f.Cmd.Wait(); f.Cmd.ProcessState.ExitCode() != cmdutil.ExitFailed {
+			t.Errorf("the old %s: got %v, want exit code %d", f.Service, err, cmdutil.ExitFailed)
 		}
 		startNewer(f)
 	}
