@@ -81,6 +81,7 @@ type companion struct {
 	held          []client.Signed // the halves that wait for delivery
 	brandTag      string
 	face          pageFace
+	album         *album                  // nil if the event has no trading
 	shown         []time.Time             // when the face first showed one friend, two, and so on
 	streaming     bool                    // the current stream has sent a message
 	liveSince     time.Time               // the first message after the last failure; zero = none yet. A token's expiry is no failure.
@@ -120,6 +121,14 @@ func repeatCall(ctx context.Context, call func() error) bool {
 			return err == nil
 		}
 	}
+}
+
+// insist repeats a call after transient errors, and returns its last error.
+func (c *companion) insist(ctx context.Context, method string, reply proto.Message, format string, args ...any) (err error) {
+	if !repeatCall(ctx, func() error { err = c.call(ctx, method, reply, format, args...); return err }) {
+		return fmt.Errorf("%s: %w", method, err)
+	}
+	return nil
 }
 
 // preview is the call that a scanned QR code causes.

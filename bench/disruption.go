@@ -33,10 +33,13 @@ func chooseDisruptions(names string) (chosen []disruption, err error) {
 	if names == "" {
 		return disruptions, nil
 	}
+	if names == "none" {
+		return nil, nil
+	}
 	for name := range strings.SplitSeq(names, ",") {
 		i := slices.IndexFunc(disruptions, func(d disruption) bool { return d.name == name })
 		if i < 0 {
-			return nil, fmt.Errorf("-disruptions %s: want failover, kill, restart or wifi", name)
+			return nil, fmt.Errorf("-disruptions %s: want failover, kill, restart or wifi, or only none", name)
 		}
 		chosen = append(chosen, disruptions[i])
 	}

@@ -80,6 +80,7 @@ type gamesDay struct {
 	gamesScale
 	*deployment
 	*venue
+	market          *market // nil without trading
 	found           figures
 	planned, played []meeting
 }
@@ -115,13 +116,25 @@ func (b *bench) gamesOn(ctx context.Context, name string, deploy func(context.Co
 	if g.venue, err = newVenue(ctx, g.deployment, s, people, g.gamesScale.apps); err != nil {
 		return nil, err
 	}
+	if name == tradingName {
+		if g.market, err = b.openMarket(ctx, g, s); err != nil {
+			return nil, fmt.Errorf("turn trading on: %w", err)
+		}
+	}
 	pairs, next := earlierPairs(len(g.venue.apps))
 	taps, err := g.befriend(ctx, s, pairs)
 	if err := errors.Join(err, g.writeCards(ctx)); err != nil {
 		return nil, err
 	}
 	chosen := slices.DeleteFunc(slices.Clone(b.disruptions), func(d disruption) bool { return d.cluster != (g.gateways > 1) })
-	pairs = make([][2]int, g.tapsIn(g.warm+g.steady+2*afterWindow+g.outage+time.Duration(len(chosen))*longestWait))
+	later := g.outage + time.Duration(len(chosen))*longestWait
+	if g.market != nil {
+		if err := g.market.collect(ctx); err != nil {
+			return nil, err
+		}
+		chosen, later = nil, 2*(g.warm+g.steady)
+	}
+	pairs = make([][2]int, g.tapsIn(g.warm+g.steady+2*afterWindow+later))
 	for i := range pairs {
 		pairs[i] = pairing(len(g.venue.apps), next+i)
 	}
@@ -185,6 +198,9 @@ func (g *gamesDay) run(ctx context.Context, chosen []disruption, to profiles) er
 	}
 	g.countErrors("after the steady window")
 	g.latencies(meetings[g.tapsIn(g.warm):g.tapsIn(g.warm+g.steady)])
+	if g.market != nil {
+		return g.market.measure(ctx)
+	}
 	for _, d := range chosen {
 		if err := g.measureRecovery(ctx, d, to); err != nil {
 			return err

@@ -47,6 +47,7 @@ type bench struct {
 	crew        *crew
 	profiles    profiles
 	disruptions []disruption // of a Games day
+	copies      int          // of each app, at the start of the trading measurement
 }
 
 // scale is how much is done in one round.
@@ -100,6 +101,7 @@ var measurements = []measurement{
 	{postgresCluster, false, (*bench).postgresCluster},
 	{gamesName, false, (*bench).games},
 	{gamesUpName, false, (*bench).gamesUp},
+	{tradingName, false, (*bench).trading},
 	{newFriendName, false, (*bench).newFriend},
 	{everyday, false, (*bench).everyday},
 	{auditing, false, (*bench).auditAndIdle},
@@ -118,13 +120,17 @@ func measure(ctx context.Context, args []string, out io.Writer) error {
 	dir := flags.String("dir", "/var/tmp", "folder for files, on the disk that is measured; PostgreSQL, which never runs as root, must come there")
 	quick := flags.Bool("quick", false, "one short round")
 	apps := flags.Int("apps", 0, "open apps in the games measurement, with wearers and taps in proportion; 0 = 10,000")
+	copies := flags.Int("copies", lateCopies, "trading pins of each open app in the trading measurement")
 	rounds := flags.Int("rounds", 5, "how often each is measured, unless it is quick")
 	only := flags.String("only", "", "names of measurements, with commas between; \"\" = all")
-	disrupt := flags.String("disruptions", "", "disruptions of a Games day, with commas between: failover, kill, restart, wifi; \"\" = all")
+	disrupt := flags.String("disruptions", "", "disruptions of a Games day, with commas between: failover, kill, restart, wifi; or none; \"\" = all")
 	kept := flags.String("json", "", "file that gets the figures of each round, and the table; \"\" = none")
 	profiled := flags.String("profiles", "", "folder that gets CPU profiles of Pinfold, which makes it a little slower; \"\" = none")
 	_ = flags.Parse(args) // it has ended the program where it fails
-	b := &bench{pinfold: *pinfold, scale: whole, profiles: profiles(*profiled)}
+	b := &bench{pinfold: *pinfold, scale: whole, profiles: profiles(*profiled), copies: *copies}
+	if *copies < 1 || *copies > maxCopies {
+		return fmt.Errorf("-copies %d: want 1 to %d", *copies, maxCopies)
+	}
 	if *quick {
 		b.scale, *rounds = short, 1
 	}

@@ -55,6 +55,7 @@ type pageUpdate struct {
 	Friends  *listChanges[pageFriend]
 	Requests *listChanges[json.RawMessage]
 	Brand    *struct{}
+	Holdings *pageHoldings
 }
 
 type listChanges[T any] struct {
@@ -83,6 +84,9 @@ func (p *streamingPage) begin() ([]byte, error) {
 	}
 	if p.phonePin {
 		request.Topics, request.BadgeRequests = append(request.Topics, "requests"), true
+	}
+	if p.album != nil {
+		request.Topics = append(request.Topics, "editions", "holdings")
 	}
 	if p.attempts++; p.attempts <= attemptsWithMinSeq {
 		request.MinSeq, request.Epoch = p.position.Seq, p.position.Epoch
@@ -124,6 +128,9 @@ func (p *streamingPage) apply(ctx context.Context, message []byte, first bool) e
 	}
 	if wasOffline := first && p.liveSince.IsZero(); scored || wasOffline {
 		p.loadLeaderboard(ctx)
+	}
+	if u.Holdings != nil {
+		p.album.show(*u.Holdings)
 	}
 	if u.Face != nil {
 		if err := p.show(*u.Face); err != nil {

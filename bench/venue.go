@@ -38,6 +38,8 @@ type venue struct {
 	wearerIDs []string // by app
 	tally     tally
 	friends   []int // by app, after the taps that are planned so far
+	// onTap, if set, is called as each tap starts.
+	onTap func(context.Context, meeting)
 }
 
 // detectPage returns the constructor for the page that a gateway serves. Its probe has an invalid Pinfold-Poll header, which only a
@@ -177,6 +179,9 @@ func (v *venue) play(ctx context.Context, meetings []meeting, began time.Time, p
 			return meetings[:i]
 		}
 		m.due = at.Add(tapLead)
+		if v.onTap != nil {
+			v.onTap(ctx, *m)
+		}
 		a, b := v.apps[m.people[0]], v.apps[m.people[1]]
 		if m.qr {
 			go a.page.scan(ctx, b.session.Pin())
