@@ -34,6 +34,7 @@ CARDS ?= 20000
 ROWS ?= 20000
 BENCH_ROUNDS ?= 5
 APPS ?= 0
+COPIES ?= 153
 ONLY ?=
 DISRUPTIONS ?=
 PROFILES ?=
@@ -244,6 +245,11 @@ bench: build/pinfold-$(RELEASED) ## Measure this build, the released one and the
 bench-quick: ## Test the benchmarks and run each briefly, without the large logs
 	go -C bench test -count 1 ./...
 	$(BENCH) -quick
+
+bench-trading: override ONLY = games-up,trading
+bench-trading: override DISRUPTIONS = none
+bench-trading: ## Measure a Games day without and with trading, the list of spares and a crowd at one sign (BENCH_ROUNDS, APPS, COPIES)
+	$(BENCH) -rounds $(BENCH_ROUNDS) -apps $(APPS) -copies $(COPIES)
 
 bench-connect: ## Measure the time from pressing Connect to the friendship on both screens
 	$(RUN) TestConnectTime -tags browser,long ./cmd/test/browser

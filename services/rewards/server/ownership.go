@@ -78,8 +78,9 @@ func (o *ownership) CompareHoldings(ctx context.Context, req *rewardsv1.CompareH
 	var b rewardsv1.CompareHoldingsResponse_builder
 	err = o.query(ctx, req.GetMinSeq(), func(_ uint64, r view.Reader) {
 		own := trading.CopiesOf(r, w)
+		var theirs []fact.Copy
 		for i, other := range others {
-			theirs := trading.CopiesOf(r, other)
+			theirs = trading.ReadCopies(r, other, theirs)
 			b.Spares = append(b.Spares, rewardsv1.Spares_builder{
 				Wearer: req.GetOthers()[i], Has: each(trading.Spares(theirs, own), editionNumber), Lacks: each(trading.Spares(own, theirs), editionNumber),
 			}.Build())

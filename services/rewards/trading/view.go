@@ -1,9 +1,10 @@
 package trading
 
 import (
-	"cmp"
+	"bytes"
 	"encoding/binary"
 	"slices"
+	"sort"
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/kv"
@@ -76,9 +77,12 @@ func headOf(r kv.Reader) head {
 func editionsOf(r kv.Reader) []fact.Edition { return loadList[fact.Edition](r, bucketRules, keyList) }
 
 // CopiesOf returns a wearer's copies, ordered by edition and number.
-func CopiesOf(r kv.Reader, w fact.WearerID) []fact.Copy {
+func CopiesOf(r kv.Reader, w fact.WearerID) []fact.Copy { return ReadCopies(r, w, []fact.Copy{}) }
+
+// ReadCopies is like [CopiesOf], but reuses the memory of list.
+func ReadCopies(r kv.Reader, w fact.WearerID, list []fact.Copy) []fact.Copy {
 	value := r.Get(bucketCopies, w[:]) // decoded without reflection, because one request reads the copies of all friends
-	list := make([]fact.Copy, len(value)/8)
+	list = slices.Grow(list[:0], len(value)/8)[:len(value)/8]
 	for i := range list {
 		list[i] = fact.Copy{Edition: fact.EditionID(binary.BigEndian.Uint32(value[8*i:])), Number: binary.BigEndian.Uint32(value[8*i+4:])}
 	}
@@ -89,10 +93,9 @@ func storeCopies(tx kv.Tx, w fact.WearerID, list []fact.Copy) {
 	storeList(tx, bucketCopies, w[:], list)
 }
 
+// addCopy inserts a copy without decoding the list, whose bytes sort as its copies do.
 func addCopy(tx kv.Tx, w fact.WearerID, c fact.Copy) {
-	list := CopiesOf(tx, w)
-	i, _ := slices.BinarySearchFunc(list, c, func(a, b fact.Copy) int {
-		return cmp.Or(cmp.Compare(a.Edition, b.Edition), cmp.Compare(a.Number, b.Number))
-	})
-	storeCopies(tx, w, slices.Insert(list, i, c))
+	value, added := tx.Get(bucketCopies, w[:]), binary.BigEndian.AppendUint32(editionKey(c.Edition), c.Number)
+	at := 8 * sort.Search(len(value)/8, func(i int) bool { return bytes.Compare(value[8*i:8*i+8], added) >= 0 })
+	tx.Put(bucketCopies, w[:], slices.Concat(value[:at], added, value[at:]))
 }
