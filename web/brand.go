@@ -18,8 +18,8 @@ const (
 	imagesPath   = "/web/brand/"
 	manifestPath = "/web/manifest.json"
 	workerPath   = "/worker.js"
-	// teamPicture names the images that the service worker does not fetch in advance, because there may be hundreds.
-	teamPicture = "team.jpg"
+	// onDemand names the images that the service worker does not fetch in advance, because there may be hundreds.
+	onDemand = "on-demand.jpg"
 )
 
 // iconSizes are those that iOS and the manifest use.
@@ -68,7 +68,7 @@ func (b *brandedFiles) build(event *brand.Event) map[string]func() file {
 	add(brandPath, newFile(brandPath, describe(event, func(name string, content []byte) string {
 		f := newFile(name, content)
 		at := imagesPath + f.version + path.Ext(name)
-		if name == teamPicture {
+		if name == onDemand {
 			built[at] = func() file { return f }
 		} else {
 			add(at, f)
@@ -117,7 +117,8 @@ func describe(event *brand.Event, link func(name string, content []byte) string)
 		Colours      map[string]string `json:"colours,omitempty"` // custom properties of style.css
 		Collectibles []collectible     `json:"collectibles"`
 		Teams        []team            `json:"teams,omitempty"`
-	}{Name: event.Name, LogoHasName: event.LogoOnly(), Collectibles: []collectible{}}
+		Editions     map[uint32]string `json:"editions,omitempty"` // the pictures of trading pins
+	}{Name: event.Name, LogoHasName: event.LogoOnly(), Collectibles: []collectible{}, Editions: map[uint32]string{}}
 	if event.Logo != nil {
 		all.Logo = link("logo.png", event.Logo)
 	}
@@ -134,9 +135,12 @@ func describe(event *brand.Event, link func(name string, content []byte) string)
 	for _, t := range event.Teams {
 		described := team{ID: t.ID, Name: t.Name}
 		if t.Picture != nil {
-			described.Picture = link(teamPicture, t.Picture)
+			described.Picture = link(onDemand, t.Picture)
 		}
 		all.Teams = append(all.Teams, described)
+	}
+	for id, picture := range event.EditionPictures {
+		all.Editions[id] = link(onDemand, picture)
 	}
 	return marshal(all)
 }

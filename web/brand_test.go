@@ -67,6 +67,22 @@ func TestBrandedFiles(t *testing.T) {
 	}
 }
 
+func TestEditionPictureIsNotPrecached(t *testing.T) {
+	mux, event := http.NewServeMux(), &brand.Event{EditionPictures: map[uint32][]byte{101: []byte("a picture")}}
+	web.AddBranded(mux, func() *brand.Event { return event })
+	var look struct{ Editions map[string]string }
+	_, text := fetch(t, mux, "/web/brand.json")
+	if err := json.Unmarshal(text, &look); err != nil || look.Editions["101"] == "" {
+		t.Fatalf("got %s, %v", text, err)
+	}
+	if w, body := fetch(t, mux, look.Editions["101"]); string(body) != "a picture" || w.Header().Get("Content-Type") != "image/jpeg" {
+		t.Errorf("got %q with %v", body, w.Header())
+	}
+	if _, worker := fetch(t, mux, "/worker.js"); bytes.Contains(worker, []byte(look.Editions["101"])) {
+		t.Error("the worker fetches the picture in advance")
+	}
+}
+
 func TestBrandedFilm(t *testing.T) {
 	var page strings.Builder
 	event := brandedEvent(t)

@@ -6,7 +6,8 @@ import { lang } from "./words.js";
 /**
  * @typedef {{ id: string, en: string, ja: string, fr: string, picture?: string }} Collectible
  * @typedef {{ id: string, name: string, picture?: string }} Team
- * @typedef {{ name: string, logo?: string, logoHasName?: boolean, colours?: Record<string, string>, collectibles: Collectible[], teams?: Team[] }} Brand
+ * @typedef {{ name: string, logo?: string, logoHasName?: boolean, colours?: Record<string, string>, collectibles: Collectible[], teams?: Team[],
+ *     editions?: Record<string, string> }} Brand
  */
 
 const pollMs = 60_000, timeoutMs = 10_000;
@@ -64,6 +65,9 @@ export const logoOnly = () => !!(brand.logo && brand.logoHasName);
 
 /** @param {string | undefined} id */
 export const collectible = id => brand.collectibles.find(c => c.id === id);
+
+/** The URL of the organiser's picture for a trading pin, if it has one. @param {number | string} id the edition's */
+export const editionPicture = id => brand.editions?.[id];
 
 /**
  * The rules have names in three languages. In the others, a collectible is translated only if it has a built-in English name.

@@ -65,7 +65,7 @@ func (r role) converter() (limit int64, convert func(context.Context, []byte) ([
 		return maxAccentSize, makeAccent
 	case r == teamsRole:
 		return maxTeamsSize, checkTeams
-	case r.isForTeams():
+	case r.isForTeams(), r.edition() != 0:
 		return maxFileSize, makeTeamPicture
 	}
 	return maxFileSize, makePicture

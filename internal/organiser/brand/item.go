@@ -14,7 +14,8 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-// Item names a part of the branding that an organiser can save: "logo", "logo-has-name", "colour", "teams", "picture/ID" or "team/ID".
+// Item names a part of the branding that an organiser can save: "logo", "logo-has-name", "colour", "teams", "picture/ID", "team/ID" or
+// "edition/ID".
 type Item string
 
 // The items that every event has.
@@ -26,17 +27,17 @@ const (
 )
 
 const (
-	picturePrefix, teamPicturePrefix = "picture/", "team/"
+	picturePrefix, teamPicturePrefix, editionPrefix = "picture/", "team/", "edition/"
 	// maxID is in bytes. It admits the id of a team whose name has maxTeamName characters in any script.
 	maxID = 8 * maxTeamName
 )
 
 var fixedRoles = map[Item]role{Logo: logoRole, LogoHasName: logoNameRole, Colour: accentRole, Teams: teamsRole}
 
-// ParseItem checks an item's name. The collectible or team need not exist, because another gateway may have just added it.
+// ParseItem checks an item's name. The collectible, team or edition need not exist, because another gateway may have just added it.
 func ParseItem(name string) (Item, error) {
 	if Item(name).role() == "" {
-		return "", fmt.Errorf("%.80q is not an item: use logo, logo-has-name, colour, teams, picture/ID or team/ID", name)
+		return "", fmt.Errorf("%.80q is not an item: use logo, logo-has-name, colour, teams, picture/ID, team/ID or edition/ID", name)
 	}
 	return Item(name), nil
 }
@@ -53,6 +54,9 @@ func (i Item) role() role {
 	if id, ok := strings.CutPrefix(string(i), teamPicturePrefix); ok && isID(id) {
 		return teamPictureRole + role(id)
 	}
+	if id, ok := strings.CutPrefix(string(i), editionPrefix); ok && (editionRole+role(id)).edition() != 0 {
+		return editionRole + role(id)
+	}
 	return fixedRoles[i]
 }
 
@@ -68,11 +72,17 @@ func (r role) item() Item {
 	if id, ok := strings.CutPrefix(string(r), string(teamPictureRole)); ok {
 		return Item(teamPicturePrefix + id)
 	}
+	if id, ok := strings.CutPrefix(string(r), string(editionRole)); ok {
+		return Item(editionPrefix + id)
+	}
 	return Item(picturePrefix + r)
 }
 
-// Uses reports whether the event has a place for the item.
+// Uses reports whether the event has a place for the item. An Event does not know the editions, so it uses all of their pictures.
 func (e *Event) Uses(i Item) bool {
+	if i.role().edition() != 0 {
+		return true
+	}
 	for _, c := range e.Collectibles {
 		if i.role() == role(c.ID) {
 			return true
@@ -94,8 +104,8 @@ type InvalidError struct{ error }
 
 func (e InvalidError) Unwrap() error { return e.error }
 
-// Convert reads an upload for the item and converts it like a file. If a team's picture is fitted, it gets no further margin. Convert
-// returns an InvalidError, or the error of the reader or the context.
+// Convert reads an upload for the item and converts it like a file. If a team's or an edition's picture is fitted, it gets no further
+// margin. Convert returns an InvalidError, or the error of the reader or the context.
 func (i Item) Convert(ctx context.Context, upload io.Reader, fitted bool) (c Converted, err error) {
 	r := i.role()
 	limit, converter := r.converter()
@@ -116,7 +126,7 @@ func (i Item) Convert(ctx context.Context, upload io.Reader, fitted bool) (c Con
 		var teams []Team
 		teams, err = parseSavedTeams(data)
 		c.Content, c.Teams = encodeTeams(teams), teamProtos(teams, true)
-	case fitted && r.isForTeams():
+	case fitted && (r.isForTeams() || r.edition() != 0):
 		c.Content, err = makeRound(ctx, data, teamSize)
 	default:
 		c.Content, err = converter(ctx, data)

@@ -150,10 +150,12 @@ func (s *Source) refresh() error {
 	for i, team := range e.Teams {
 		e.Teams[i].Picture = s.content(teamPictureRole + role(team.ID))
 	}
+	e.EditionPictures = s.editionPictures()
 	s.description.Store(s.describe(e))
 	old := s.current.Load()
 	if !old.follows(r) || old.Accent != e.Accent || !bytes.Equal(old.Logo, e.Logo) || old.LogoHasName != e.LogoHasName ||
-		!maps.EqualFunc(old.Pictures, e.Pictures, bytes.Equal) || !slices.EqualFunc(old.Teams, e.Teams, Team.equal) {
+		!maps.EqualFunc(old.Pictures, e.Pictures, bytes.Equal) || !slices.EqualFunc(old.Teams, e.Teams, Team.equal) ||
+		!maps.EqualFunc(old.EditionPictures, e.EditionPictures, bytes.Equal) {
 		e.teams = indexTeams(e.Teams)
 		s.current.Store(e)
 	}
