@@ -38,6 +38,7 @@ const pages = {
 	overview: { roles: ["organiser"], load: () => import("./pages/overview.js") },
 	rules: { stage: "setUp", roles: ["organiser"], load: () => import("./pages/rules.js") },
 	look: { stage: "setUp", roles: ["organiser"], load: () => import("./pages/look.js") },
+	trading: { stage: "setUp", roles: ["organiser"], load: () => import("./pages/trading.js") },
 	staff: { stage: "setUp", roles: ["organiser"], load: () => import("./pages/staff.js") },
 	guests: { stage: "invite", roles: ["organiser"], load: () => import("./pages/guests.js") },
 	poster: { stage: "invite", roles: ["organiser"], load: () => import("./pages/poster.js") },

@@ -1,6 +1,6 @@
 /** The items of the branding: where each comes from, and saving one. See BrandingService. */
 
-import { brand, collectible, refreshBrand } from "../../../lib/brand.js";
+import { brand, collectible, editionPicture, refreshBrand } from "../../../lib/brand.js";
 import { button, fill, make } from "../../../lib/dom.js";
 import words from "../../../words/board/look.js";
 import { fromNow } from "../../dates.js";
@@ -20,6 +20,7 @@ export const itemIn = (all, name) => all?.items.find(item => item.name === name)
 /** The URL of the image that is in effect for an item. @param {string} name */
 export function imageOf(name) {
 	const id = name.slice(name.indexOf("/") + 1);
+	if (name.startsWith("edition/")) return editionPicture(id);
 	return name === "logo" ? brand.logo : name.startsWith("team/") ? brand.teams?.find(team => team.id === id)?.picture : collectible(id)?.picture;
 }
 

@@ -25,7 +25,8 @@ export function explain(error, name) {
 export const explainFully = (error, name) => [explain(error, name), ...error instanceof Refused && !error.passes && !isStale(error) ? [technical(error.message)] : []];
 
 /**
- * @param {import("../look.js").Look} look @param {string} name the item @param {() => string} label what the image is, within a sentence
+ * @param {Pick<import("../look.js").Look, "board" | "unsaved" | "render">} look @param {string} name the item
+ * @param {() => string} label what the image is, within a sentence
  * @param {() => void} reveal turns the preview to the image
  * @param {{ chosen: (converted: import("../../../lib/messages.js").SaveBrandingResponse) => void, saving: () => Promise<void> }} [also] for a
  *   setting that is saved with the image
@@ -48,7 +49,7 @@ export function pictureControl(look, name, label, reveal, also) {
 		also?.chosen(converted);
 		reveal();
 	}));
-	const keep = button(name === "logo" ? words.saveLogo : words.savePicture, () => attempt(words.saving, async () => {
+	const saveChosen = () => attempt(words.saving, async () => {
 		const sent = chosen;
 		if (!sent) return;
 		try {
@@ -62,7 +63,8 @@ export function pictureControl(look, name, label, reveal, also) {
 		}
 		if (chosen === sent) drop();
 		announce(shared.saved);
-	}), { className: "act" });
+	});
+	const keep = button(name === "logo" ? words.saveLogo : words.savePicture, saveChosen, { className: "act" });
 	const cancel = button(shared.cancel, () => attempt("", async () => drop()));
 	const remove = button(words.remove, async () => {
 		const before = item();
@@ -95,6 +97,8 @@ export function pictureControl(look, name, label, reveal, also) {
 	return {
 		element: make("div", { className: "picture" }, make("div", { className: name === "logo" ? "thumbnail" : "thumbnail round" }, image, empty),
 			make("div", {}, actions(choose.element, keep, cancel, remove, note), working.element, failure, source.element)),
+		/** Saves the chosen file, if there is one. It shows any error, and resolves to whether it succeeded. */
+		save: () => saveChosen().then(() => !chosen),
 		render() {
 			const src = unsaved.get(name) ?? imageOf(name), verb = src ? words.replace : words.choose;
 			if (src && image.getAttribute("src") !== src) image.src = src;

@@ -34,12 +34,8 @@ async function inParallel(values, work) {
 
 const unavailable = () => new Refused({ code: "unavailable" });
 
-/** Returns everything that is in effect, whether it is saved or comes from files. @param {import("../../router.js").Board} board @returns {Promise<ExportedLook>} */
-export async function exportLook({ api }) {
-	const { colour, teams, aliasesOmitted } = await api.call(branding);
-	if (aliasesOmitted) throw new Error(words.listTooLarge);
-	if (!await refreshBrand()) throw unavailable();
-	const ids = brand.collectibles.map(({ id }) => id), items = ["logo", ...ids.map(id => `picture/${id}`), ...teams.map(({ id }) => `team/${id}`)];
+/** Downloads the images that are in effect. It returns a function that gives an item's image in base64, or "". @param {string[]} items */
+export async function exportImages(items) {
 	/** @type {Map<string, string>} */
 	const images = new Map();
 	await inParallel(items, async item => {
@@ -49,7 +45,16 @@ export async function exportLook({ api }) {
 		if (!response?.ok) throw unavailable();
 		images.set(item, toBase64(new Uint8Array(await response.arrayBuffer())));
 	});
-	const image = (/** @type {string} */ item) => images.get(item) ?? "";
+	return (/** @type {string} */ item) => images.get(item) ?? "";
+}
+
+/** Returns everything that is in effect, whether it is saved or comes from files. @param {import("../../router.js").Board} board @returns {Promise<ExportedLook>} */
+export async function exportLook({ api }) {
+	const { colour, teams, aliasesOmitted } = await api.call(branding);
+	if (aliasesOmitted) throw new Error(words.listTooLarge);
+	if (!await refreshBrand()) throw unavailable();
+	const ids = brand.collectibles.map(({ id }) => id), items = ["logo", ...ids.map(id => `picture/${id}`), ...teams.map(({ id }) => `team/${id}`)];
+	const image = await exportImages(items);
 	return {
 		colour, logo: image("logo"), ...brand.logo && { logoHasName: !!brand.logoHasName },
 		pictures: Object.fromEntries(ids.map(id => [id, image(`picture/${id}`)]).filter(([, picture]) => picture)),
@@ -66,35 +71,46 @@ export async function lossesOfLook(board, { logo = "", pictures = {}, teams = []
 	return [...describeLosses(losses), ...brand.logo && !logo ? [words.logoLoss] : [], ...n ? [words.picturesLoss({ n })] : []];
 }
 
+/** Repeats a call after transient errors. @template T @param {import("../../router.js").Board} board @param {(signal: AbortSignal) => Promise<T>} work */
+function patiently(board, work) {
+	const signal = AbortSignal.any([board.operator.ended, AbortSignal.timeout(patienceMs)]);
+	return persist(() => work(signal), { signal });
+}
+
+export const bytes = (/** @type {string} */ base64) => base64 && /** @type {BlobPart} */ (fromBase64(base64));
+
+/**
+ * Saves exported items, and removes those whose value is "".
+ * @param {import("../../router.js").Board} board @param {import("../../../lib/messages.js").GetBrandingResponse} all the items to replace
+ * @param {Map<string, BlobPart>} values by item @param {(done: number, total: number) => void} [progress]
+ */
+export async function importItems(board, all, values, progress) {
+	let done = 0;
+	await inParallel([...values], async ([name, value]) => {
+		const item = itemIn(all, name);
+		await patiently(board, signal => send(board, { item: name, version: item.version, fitted: true, ...!value && { change: removal(item) } }, value, signal));
+		progress?.(++done, values.size);
+	});
+}
+
 /**
  * Makes an exported look the event's own, and removes what it lacks. It is idempotent, so call it again after an error. Apply the rules
  * first, because they decide which collectibles lose a picture.
  * @param {import("../../router.js").Board} board @param {ExportedLook} data @param {(done: number, total: number) => void} [progress]
  */
 export async function importLook(board, { colour = "", logo = "", logoHasName = false, pictures = {}, teams = [] }, progress = () => {}) {
-	/** @template T @param {(signal: AbortSignal) => Promise<T>} work */
-	function patiently(work) {
-		const signal = AbortSignal.any([board.operator.ended, AbortSignal.timeout(patienceMs)]);
-		return persist(() => work(signal), { signal });
-	}
-	const load = () => patiently(signal => board.api.call(branding, {}, signal));
-	const bytes = (/** @type {string} */ base64) => base64 && /** @type {BlobPart} */ (fromBase64(base64));
+	const load = () => patiently(board, signal => board.api.call(branding, {}, signal));
 	try {
 		const list = listOf(teams), { version } = itemIn(await load(), "teams");
-		const saved = await patiently(signal => send(board, { item: "teams", version }, list, signal));
+		const saved = await patiently(board, signal => send(board, { item: "teams", version }, list, signal));
 		const all = await load(); // the teams decide which files are pictures
 		/** @type {Map<string, BlobPart>} */
-		const values = new Map(all.items.filter(({ name }) => name !== "teams" && name !== "logo-has-name").map(({ name }) => [name, ""]));
+		const values = new Map(all.items.filter(({ name }) => name !== "teams" && name !== "logo-has-name" && !name.startsWith("edition/")).map(({ name }) => [name, ""]));
 		values.set("colour", colour).set("logo", bytes(logo));
 		for (const [id, picture] of Object.entries(pictures)) values.set(`picture/${id}`, bytes(picture));
 		for (const [i, { id }] of saved.teams.entries()) if (teams[i].picture) values.set(`team/${id}`, bytes(teams[i].picture));
-		let done = 0;
-		await inParallel([...values], async ([name, value]) => {
-			const item = itemIn(all, name);
-			await patiently(signal => send(board, { item: name, version: item.version, fitted: true, ...!value && { change: removal(item) } }, value, signal));
-			progress(++done, values.size);
-		});
-		await patiently(() => saveLogoHasName(board, logoHasName));
+		await importItems(board, all, values, progress);
+		await patiently(board, () => saveLogoHasName(board, logoHasName));
 	} finally {
 		await reload(board);
 	}

@@ -13,6 +13,22 @@ const seeds = ["ana", "ben", "chloé", "dev"];
 /** About 300 dpi on A4. */
 const pinPixels = 480;
 
+/** A paragraph whose font size can depend on --length. @param {string} text */
+export function fittedText(text) {
+	const element = make("p", {}, make("bdi", {}, text));
+	element.style.setProperty("--length", String(text.length + (text.match(/[\u2e80-\uffef]/g)?.length ?? 0))); // CJK is twice as wide
+	return element;
+}
+
+/** The band with the event's logo and name. */
+export function head() {
+	const name = brand.name || "Pinfold";
+	return make("div", { className: "poster-head" }, !!brand.logo && make("img", { src: brand.logo, alt: logoOnly() ? name : "" }), !logoOnly() && fittedText(name));
+}
+
+/** It changes whenever the head does. */
+export const headKey = () => [brand.name, brand.logo, logoOnly()];
+
 export function sheet() {
 	const element = make("div", { className: "poster-sheet" });
 	const pins = seeds.map(() => make("canvas", { width: pinPixels, height: pinPixels, ariaHidden: "true" }));
@@ -21,11 +37,9 @@ export function sheet() {
 
 	/** @param {string} link @param {string} language */
 	function layOut(link, language) {
-		const words = texts[language], name = brand.name || "Pinfold";
-		const title = make("p", {}, make("bdi", {}, name));
-		title.style.setProperty("--length", String(name.length + (name.match(/[\u2e80-\uffef]/g)?.length ?? 0))); // CJK is twice as wide
+		const words = texts[language];
 		return [
-			make("div", { className: "poster-head" }, !!brand.logo && make("img", { src: brand.logo, alt: logoOnly() ? name : "" }), !logoOnly() && title),
+			head(),
 			make("p", { className: "poster-call" }, words.call),
 			make("div", { className: "poster-code" }, link ? qrCode(link, words.qr) : make("p", {}, words.noCode), ...pins),
 			make("ol", {}, ...words.steps.map(step => make("li", {}, step))),
@@ -40,7 +54,7 @@ export function sheet() {
 		/** @param {string} link "" shows a sample without a QR code @param {string} language */
 		show(link, language) {
 			[element.lang, element.dir] = [language, languages[language].direction];
-			fill(element, [link, language, brand.name, brand.logo, logoOnly()], () => [make("div", {}, ...layOut(link, language))]);
+			fill(element, [link, language, headKey()], () => [make("div", {}, ...layOut(link, language))]);
 		},
 	};
 }

@@ -10,11 +10,12 @@ import { loadDraft, saveDraft } from "../../drafts.js";
 import { actions, announce, callout, card, more, progress, technical } from "../../parts.js";
 import { exportLook, importLook, lossesOfLook } from "../look/transfer.js";
 import { exportMail, importMail } from "../mail/transfer.js";
+import { exportTrading, planTrading } from "../trading/transfer.js";
 import { describeProblem } from "./form.js";
 import { confirmChange, reviewOf } from "./review.js";
 
 /** @typedef {import("./form.js").RulesForm} RulesForm */
-/** @typedef {{ format: string, version: number, rules: RulesForm, look: any, mail: any }} Setup */
+/** @typedef {{ format: string, version: number, rules: RulesForm, look: any, mail: any, trading?: any }} Setup */
 
 const format = "pinfold-setup", version = 1;
 /** More than the 32 MiB of pictures that an event can store take as text. */
@@ -76,8 +77,9 @@ export function setupCard(board, isEdited) {
 	async function download() {
 		if (isEdited()) throw new Error(words.setup.unsaved);
 		working.show(words.setup.collecting);
-		const [{ form: rules }, look, mail = null] = await Promise.all([api.call("RulesService/GetRulesForm"), exportLook(board), exportMail(board)]);
-		save(`${games}-setup.json`, "application/json", [JSON.stringify({ format, version, rules, look, mail }, null, "\t"), "\n"]);
+		const [{ form: rules }, look, mail = null, trading] = await Promise.all([
+			api.call("RulesService/GetRulesForm"), exportLook(board), exportMail(board), exportTrading(board)]);
+		save(`${games}-setup.json`, "application/json", [JSON.stringify({ format, version, rules, look, mail, trading }, null, "\t"), "\n"]);
 	}
 
 	/** @param {Partial<RulesForm>} form @param {string} basedOn @param {boolean} dryRun */
@@ -95,15 +97,16 @@ export function setupCard(board, isEdited) {
 	async function load(file) {
 		if (isEdited()) throw new Error(words.setup.unsaved);
 		working.show(words.setup.reading);
-		const { rules, look, mail } = await readSetup(file), current = await api.call("RulesService/GetRulesForm");
+		const { rules, look, mail, trading } = await readSetup(file), current = await api.call("RulesService/GetRulesForm");
 		const form = { ...current.form, ...Object.fromEntries(loaded.map(key => [key, rules[key]])) };
 		const plan = await changeRules(form, current.version, true), takeName = make("input", { type: "checkbox" });
-		const losses = await lossesOfLook(board, look);
+		const losses = await lossesOfLook(board, look), pins = trading && await planTrading(board, trading, rules.firstDay, form.firstDay ?? "");
 		working.show("");
 		if (!await confirmChange(board, words.setup.load, words.setup.replace, [
 			make("p", {}, words.setup.replaces({ name: rules.name })),
 			make("label", { className: "check", hidden: rules.name === form.name }, takeName, words.setup.takeName({ name: rules.name })),
 			...losses.length ? [callout("warning", ...losses.map(text => make("p", {}, text)))] : [],
+			...pins ? [pins.review] : [],
 			...reviewOf(plan),
 		])) return;
 
@@ -114,6 +117,7 @@ export function setupCard(board, isEdited) {
 		await store.refresh();
 		await refreshBrand();
 		await importLook(board, look, (done, total) => working.show(words.setup.loading, .1 + .8 * done / total));
+		await pins?.load();
 		await importMail(board, mail ?? undefined);
 		saveDraft(games, unfinished, undefined);
 		await refreshBrand();

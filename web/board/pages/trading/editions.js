@@ -1,0 +1,78 @@
+/** Reads and saves the editions. SaveTrading replaces all of them, so each change is an edit of the latest ones. */
+
+import { Refused } from "../../../lib/api.js";
+import words from "../../../words/board/trading.js";
+import common from "../../../words/board/console.js";
+import partNames from "../../../words/parts.js";
+
+/**
+ * @import { Edition, Editions, SaveTradingRequest, Series, TradingSetup } from "../../../lib/messages.js"
+ * @import { Board } from "../../router.js"
+ * @typedef {(editions: Editions) => false | void} Edit changes its argument, or returns false if there is nothing to save
+ */
+
+export const source = "OrganiserService/GetTrading";
+/** As in package rules. */
+export const attendeesPerRareCopy = 10, maxCopies = 1_000_000;
+export const defaultAttendees = 200;
+const maxAttempts = 5, dayMs = 24 * 3_600_000;
+
+/** Call it only once the store has loaded. @param {Board} board */
+export const setupOf = ({ store }) => /** @type {TradingSetup & { editions: Editions }} */ (store.get(source));
+
+export const packPins = (/** @type {Editions} */ { series }) => series.flatMap(one => one.editions);
+export const allPins = (/** @type {Editions} */ editions) => [...editions.places, ...packPins(editions)];
+export const findPin = (/** @type {Editions} */ editions, /** @type {number} */ id) => allPins(editions).find(pin => pin.id === id);
+
+/** The number of attendees that the limits of the rare pins are meant for, or 0 if there is no rare pin. @param {Editions} editions */
+export const expectedAttendees = editions => attendeesPerRareCopy * Math.max(0, ...packPins(editions).map(({ limit }) => limit));
+
+export const motifName = (/** @type {Edition} */ { design }) => /** @type {Record<string, string>} */ (partNames.motifs)[design?.motif ?? ""] ?? "";
+export const pinName = (/** @type {Edition} */ pin) => pin.name || motifName(pin);
+export const seriesName = (/** @type {Series} */ { name, number }) => name || words.seriesNumber({ n: number });
+
+/** Compares two names regardless of case, and of the spaces and invisible characters that the gateway removes. @param {string} a @param {string} b */
+export function sameName(a, b) {
+	const plain = (/** @type {string} */ name) => name.normalize("NFKC").replace(/[\s\p{C}]/gu, "").toLowerCase();
+	return plain(a) === plain(b);
+}
+
+/** @param {string} day such as "2027-06-08", or "" @param {number} n */
+export const addDays = (day, n) => day && new Date(Date.parse(day) + n * dayMs).toISOString().slice(0, 10);
+export const daysBetween = (/** @type {string} */ from, /** @type {string} */ to) => (Date.parse(to) - Date.parse(from)) / dayMs;
+
+/** Translates the gateway's refusal of some editions. Other errors stay as they are. @param {unknown} error @param {Editions} editions the saved ones */
+export function translate(error, editions) {
+	if (!(error instanceof Refused)) return error;
+	const { refusal, field, edition } = error.metadata, pin = findPin(editions, Number(edition));
+	const text = refusal === "HAS_COPIES" ? words.hasCopies
+		: error.reason === "MALFORMED" && ({ name: words.badName, days: words.badDays, design: words.badDesign }[field] ?? words.tooMany);
+	return text ? new Error(pin ? words.about({ name: pinName(pin), problem: text }) : text) : error;
+}
+
+/** Saves an edit, unless the editions have changed since the version. @param {Board} board @param {string} version @param {Edit} edit @param {Partial<SaveTradingRequest>} [extra] */
+export async function save(board, version, edit, extra) {
+	const saved = setupOf(board).editions, editions = structuredClone(saved);
+	if (edit(editions) === false) return;
+	for (const place of editions.places) place.name = pinName(place); // a restore can lose a name, and the gateway requires one
+	await board.api.call("OrganiserService/SaveTrading", { version, editions, attendees: expectedAttendees(saved) || defaultAttendees, ...extra })
+		.catch(error => Promise.reject(translate(error, saved)));
+}
+
+/**
+ * Saves an edit, and repeats it if someone else has saved first. The edit must be idempotent, because that may have been an earlier
+ * call whose response was lost.
+ * @param {Board} board @param {Edit} edit @param {Partial<SaveTradingRequest>} [extra]
+ */
+export async function change(board, edit, extra) {
+	for (let attempt = 0; attempt < maxAttempts; attempt++) {
+		try {
+			return await save(board, setupOf(board).version, edit, extra);
+		} catch (error) {
+			if (!(error instanceof Refused && error.reason === "STALE")) throw error;
+		} finally {
+			await board.store.refresh([source]);
+		}
+	}
+	throw new Error(common.stale);
+}
