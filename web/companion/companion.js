@@ -5,7 +5,7 @@ import { applyBrand, setTitle } from "../lib/brand.js";
 import { firstScreen, settle } from "../lib/offline.js";
 import { closeDialogsOnBack } from "./back.js";
 import { fetchViews } from "./loadviews.js";
-import { hasCode, hasOffer, takeOffer } from "./model/address.js";
+import { hasCode, hasOffer, signCode, takeOffer } from "./model/address.js";
 import { pinInUse, run } from "./session.js";
 import { clearProblems, find, problem } from "./view/screen.js";
 
@@ -17,7 +17,7 @@ function canReload() {
 
 addEventListener("problem", event => problem(/** @type {CustomEvent} */ (event).detail, event.target));
 addEventListener("click", event => { if (event.target instanceof Element && event.target.closest("button")) clearProblems(); }, { capture: true });
-addEventListener("hashchange", () => { if (hasCode() || hasOffer() && find("header").hidden) location.reload(); });
+addEventListener("hashchange", () => { if (hasCode() || (hasOffer() || signCode(location.hash)) && find("header").hidden) location.reload(); });
 
 takeOffer();
 closeDialogsOnBack();

@@ -3,7 +3,7 @@
 import { setTitle } from "../lib/brand.js";
 import { make } from "../lib/dom.js";
 import words from "../words/companion.js";
-import { hasCode, hasOffer } from "./model/address.js";
+import { hasCode, hasOffer, signCode } from "./model/address.js";
 import { keepLook } from "./model/look.js";
 import { announcementCard } from "./view/announcements.js";
 import { awards } from "./view/awards.js";
@@ -20,6 +20,8 @@ import { scan } from "./view/scan.js";
 import { clearProblems, find } from "./view/screen.js";
 import { countsSteps, steps } from "./view/steps.js";
 import { tap } from "./view/tap.js";
+import { trade } from "./view/trade.js";
+import { tradeNews } from "./view/trade-news.js";
 import "./view/trio.js";
 import { wearPin } from "./view/wear.js";
 
@@ -31,8 +33,8 @@ import { wearPin } from "./view/wear.js";
  */
 
 /** @type {Screens} */
-const liveScreens = { tap, friends, awards, steps, me, connect, scan, design, recap, wear: wearPin };
-const tabs = /** @type {const} */ (["tap", "friends", "awards", "steps", "me"]);
+const liveScreens = { tap, friends, trade, awards, steps, me, connect, scan, design, recap, wear: wearPin };
+const tabs = /** @type {const} */ (["tap", "friends", "trade", "awards", "steps", "me"]);
 /** How often the open view is rendered without a change, for the parts that depend on the time. */
 const tickMs = 5_000;
 
@@ -41,17 +43,18 @@ const screenOf = name => /** @type {keyof typeof words.views} */ (name.split("/"
 
 /** @param {Visit} visit @param {Record<string, View>} views */
 function route(visit, views) {
-	const asked = location.hash.slice(1), name = Object.hasOwn(views, asked) ? asked : screenOf(asked);
+	const asked = signCode(location.hash) ? "trade" : location.hash.slice(1), name = Object.hasOwn(views, asked) ? asked : screenOf(asked);
 	if (name === "scan" && visit.store.restriction === "suspended") return "tap";
 	if (name === "steps" && visit.store.state.account && !countsSteps(visit)) return "tap";
+	if (name === "trade" && !visit.trading.on) return "tap";
 	return hasOffer() && !visit.finished ? "connect" : name !== "connect" && Object.hasOwn(views, name) ? name : "tap";
 }
 
 /** Shows the navigation and the views until the visit ends. @param {Visit} visit @param {Screens[string]} [keepsakeHome] replaces the Pin tab of a keepsake */
 export function startRouter(visit, keepsakeHome) {
-	const { store, signal } = visit;
+	const { store, trading, signal } = visit;
 	/** @type {Screens} */
-	const screens = keepsakeHome ? { tap: keepsakeHome, friends, awards, recap } : liveScreens;
+	const screens = keepsakeHome ? { tap: keepsakeHome, friends, trade, awards, recap } : liveScreens;
 	/** @type {Record<string, View>} */
 	const views = {};
 	for (const [name, create] of Object.entries(screens)) {
@@ -59,13 +62,18 @@ export function startRouter(visit, keepsakeHome) {
 		for (const page of view.pages ?? []) views[`${name}/${page.name}`] = page;
 	}
 	const links = Object.fromEntries(tabs.map(name => [name, make("a", { href: `#${name}` }, words.views[name])]));
-	const overlays = visit.finished ? [] : [notifications(visit), celebrations(visit), restrictionNews(visit), complaintNews(visit), announcementCard(visit)];
+	const overlays = visit.finished ? [] : [tradeNews(visit), notifications(visit), celebrations(visit), restrictionNews(visit), complaintNews(visit), announcementCard(visit)];
 	if (!visit.finished) keepLook(visit);
 	let current = route(visit, views), opened = new AbortController();
 
 	function render() {
 		if (document.hidden) return;
 		if (["steps", "scan"].includes(current) && route(visit, views) === "tap") return show(); // the account has no step counter, or is suspended
+		if (links.trade.hidden === trading.on) { // trading was turned on or off, or has just loaded
+			links.trade.hidden = !trading.on;
+			if (current !== "connect" && route(visit, views) !== current) return show();
+		}
+		links.trade.toggleAttribute("data-badge", !visit.finished && trading.packs + trading.received.length + trading.news.length > 0);
 		links.steps.hidden = !countsSteps(visit);
 		links.tap.toggleAttribute("data-badge", !visit.finished && !!visit.taps?.state.received.length);
 		views[current].render();

@@ -9,7 +9,7 @@ import { checkEvent, eventState } from "../lib/event.js";
 import { SoftwarePin } from "../lib/pin.js";
 import words from "../words/companion.js";
 import { loadViews } from "./loadviews.js";
-import { clearHash, hasCode, holdOffer, resumeOffer } from "./model/address.js";
+import { clearHash, hasCode, holdOffer, holdSign, resumeOffer } from "./model/address.js";
 import { reportConnection } from "./view/connection.js";
 import { digitsScreen, openCode, pair, welcome } from "./view/join.js";
 import { device, pinForm } from "./view/pins.js";
@@ -124,6 +124,7 @@ async function runVisits() {
 	let notice = "";
 	pinInUse ??= await storedPin();
 	await showEnd();
+	await holdSign();
 	if (!pinInUse && navigator.serviceWorker?.controller) void refreshBrand(); // the offline copy may be of an earlier event
 	if (hasCode()) {
 		const current = pinInUse;

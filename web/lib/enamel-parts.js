@@ -3,7 +3,7 @@
 /**
  * @typedef {{ shape: string, metal: string, palette: string, pattern: string, motif: string, background?: string, ribbon?: string }} Design
  * @typedef {import("./brand.js").Team} Team
- * @typedef {{ design?: Partial<Design>, wearer?: string, team?: Team, medal?: string }} Pin a wearer's pin, a team's, or a medal such as "gold"
+ * @typedef {{ design?: Partial<Design>, wearer?: string, team?: Team, edition?: number, medal?: string }} Pin a wearer's pin, a team's, a trading pin, or a medal such as "gold"
  * @typedef {{ d?: string, use?: string, layers?: Layer[], picture?: boolean, text?: boolean, at?: string, clip?: string, fill?: string,
  *     stroke?: string, width?: number }} Layer
  * @typedef {{ values?: Record<string, string>, groups?: Record<string, Layer[]> }} Definitions

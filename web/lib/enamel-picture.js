@@ -1,7 +1,7 @@
-/** Loads the picture in an enamel pin: a team's picture, or the collectible that replaces the motif. */
+/** Loads the picture in an enamel pin: a team's picture, or the edition's picture or collectible that replaces the motif. */
 
 import { Frame, loadArt } from "./art.js";
-import { collectible, loadBrand } from "./brand.js";
+import { brand, collectible, loadBrand } from "./brand.js";
 import { drawBackground } from "./scene.js";
 
 /** @typedef {import("./enamel-paint.js").Picture} Picture */
@@ -42,8 +42,10 @@ const artwork = (id, name, size) => cached(JSON.stringify([id, name, size]), asy
  * Resolves to undefined if the pin has no picture, and rejects if the picture cannot be loaded.
  * @param {import("./enamel-parts.js").Pin} pin @param {number} pixels the width of the whole pin @returns {Promise<Picture | undefined>}
  */
-export async function pictureIn({ design, team }, pixels) {
+export async function pictureIn({ design, team, edition }, pixels) {
 	if (team) return team.picture ? image(team.picture) : undefined;
+	const uploaded = edition && await loadBrand().then(() => brand.editions?.[edition]);
+	if (uploaded) return image(uploaded);
 	if (!design?.background) return undefined;
 	await loadBrand();
 	const { picture, en } = collectible(design.background) ?? {};

@@ -117,9 +117,9 @@ addEventListener("online", refresh);
 addEventListener("resize", refresh); // zooming changes devicePixelRatio
 addEventListener("brand", () => {
 	for (const element of /** @type {NodeListOf<EnamelPin>} */ (document.querySelectorAll("pinfold-enamel"))) {
-		const { design, team } = element.pin;
+		const { design, team, edition } = element.pin;
 		if (team) element.pin = { team: brand.teams?.find(({ id }) => id === team.id) ?? team };
-		if (team || design?.background) element.pixels = 0;
+		if (team || edition || design?.background) element.pixels = 0;
 	}
 	refresh();
 });

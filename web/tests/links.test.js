@@ -6,6 +6,7 @@ import { equal, test } from "./harness.js";
 
 test("repairs", () => {
 	const links = {
+		"/#place%3Dabc?utm=1": "/#place=abc",
 		"/#pin%3Dabc": "/#pin=abc", "/%2523pin%253Dabc": "/#pin=abc", "/?lang=fr%23pin=abc": "/?lang=fr#pin=abc",
 		"/#pin=abc?utm_source=a&utm_medium=b": "/#pin=abc", "/?a=1#pin=abc&badge=12&mc_eid=3": "/?a=1#pin=abc&badge=12",
 		"/#tap=X&n=A%26B%3F?utm_source=a": "/#tap=X&n=A%26B%3F", "/#tap%3DX%26n%3DA%2520B": "/#tap=X&n=A%20B", "/#tap=X&n=pin%3D%26": "/#tap=X&n=pin%3D%26",

@@ -48,11 +48,13 @@ modelTest("silence is noticed within 10 seconds while the code is in use", async
 
 modelTest("an older gateway", async () => {
 	const requests = [], refusal = new Refused({ code: "invalid_argument" });
-	const eachRelease = ["true,true,true,true,true", "false,true,true,true,true", "false,false,true,true,true", "false,false,true,true,false", "false,false,false,false,false"];
+	const eachRelease = ["true,true,true,true,true,true", "false,true,true,true,true,true", "false,false,true,true,true,true", "false,false,false,true,true,true",
+		"false,false,false,true,true,false", "false,false,false,false,false,false"];
 	a.app.watch = async function* (_, request) {
 		for (;;) { // an older gateway, which then restarts, and a request that every gateway refuses
 			const { topics, badgeRequests, resumeFriends } = request();
-			if (requests.push([topics.includes("announcements"), topics.includes("scans"), topics.includes("design"), !!badgeRequests, !!resumeFriends].join()) !== 5) throw refusal;
+			if (requests.push([topics.includes("editions") || topics.includes("holdings"), ...["announcements", "scans", "design"].map(topic => topics.includes(topic)),
+				!!badgeRequests, !!resumeFriends].join()) !== 6) throw refusal;
 		}
 	};
 	equal([await new Sync(a.app, a.store, allTopics).run().catch(error => error === refusal), ...requests],

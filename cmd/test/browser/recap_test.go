@@ -213,10 +213,10 @@ func TestCompanionRecapPictures(t *testing.T) {
 			arabic + "’s pin collection at GopherConf: 60 pins, Gold medal, 12 of 12 backgrounds, 12,500 steps.", arabic,
 		},
 		{
-			"1000", "fr", `friends: 1000, name: "Marie-Charlotte de La Rochefoucauld-Montmorency d’Estaing", teams: 24, medals: 3, collectibles: 12,
+			"1000", "fr", `friends: 1000, name: "Marie-Charlotte de La Rochefoucauld-Montmorency d’Estaing", teams: 24, traded: 40, medals: 3, collectibles: 12,
 				event: "Rencontres internationales des métiers du numérique et de la création", steps: Array(14).fill(20000), moreDays: "next", ` + colours("#6a2fd0"),
 			"Rencontres internationales des métiers du numérique et de la création, les pin’s de Marie-Charlotte de La Rochefoucauld-Montmorency d’Estaing\u00a0: " +
-				"1\u202f000 pin’s, 24 sur 24 équipes, Médaille d’or, 12 sur 12 fonds, 280\u202f000 pas en 14 jours.", "",
+				"1\u202f000 pin’s, 24 sur 24 équipes, 40 pin’s à échanger, Médaille d’or, 12 sur 12 fonds, 280\u202f000 pas en 14 jours.", "",
 		},
 	} {
 		if address := server.URL + "/check?lang=" + tt.lang; address != v.address {

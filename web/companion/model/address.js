@@ -66,3 +66,23 @@ export async function resumeOffer() {
 	const [offer] = await heldOffers();
 	if (offer && !hasOffer()) history.replaceState(null, "", offerFragment(offer));
 }
+
+/** Returns the code in a sign's link, or "". @param {string} link */
+export const signCode = link => link.match(/#place=([\w-]{1,64})/i)?.[1] ?? "";
+
+/** @typedef {{ code: string, visited?: number[] }} Sign visited lists the wearer's places at the first attempt to send the code */
+
+/** Edits the scanned signs that the gateway has not answered, oldest first, and returns them. @param {(signs: Sign[]) => Sign[]} edit @returns {Promise<Sign[]>} */
+export const editSigns = edit => change(async c => {
+	const before = await c.get(["signs"]) ?? [], signs = edit(before);
+	if (signs === before) return signs;
+	if (signs.length > 0) c.put(["signs"], signs);
+	else c.delete(["signs"]);
+	return signs;
+});
+
+/** Stores the sign in the address, if there is one. It needs no account. */
+export async function holdSign() {
+	const code = signCode(location.hash);
+	if (code) await editSigns(signs => signs.some(sign => sign.code === code) ? signs : [...signs, { code }]);
+}

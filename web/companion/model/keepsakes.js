@@ -60,7 +60,7 @@ export const deleteKeepsake = ({ area, wearer }) => change(async c => {
 		for (const place of ["held", "carried", "app", "memory", "taps", "phone pin"]) c.delete([place, id]);
 	}
 	c.delete(["celebrated", wearer]);
-	if (last) for (const place of ["last pin", "offer", "earlier offers", "look", "pictures"]) c.delete([place]);
+	if (last) for (const place of ["last pin", "offer", "earlier offers", "signs", "look", "pictures"]) c.delete([place]);
 }, area);
 
 /** @param {string} wearer */

@@ -8,18 +8,19 @@ import { albumOf } from "./album.js";
 
 const timeoutMs = 30_000;
 
-/** @param {Brand} look @param {Team[]} [teams] */
-const picturesOf = (look, teams = look.teams ?? []) => [look.logo ?? [], ...[...look.collectibles, ...teams].map(({ picture }) => picture ?? [])].flat();
+/** @param {Brand} look @param {Team[]} [teams] @param {(number | string)[]} [editions] */
+const picturesOf = (look, teams = look.teams ?? [], editions = Object.keys(look.editions ?? {})) =>
+	[look.logo ?? [], ...[...look.collectibles, ...teams].map(({ picture }) => picture ?? []), ...editions.map(id => look.editions?.[id] ?? [])].flat();
 
-/** Stores a look and downloads its missing pictures. @param {Brand} look @param {Team[]} [teams] whose pictures are wanted; by default all */
-export async function saveLook(look, teams) {
+/** Stores a look and downloads its missing pictures. @param {Brand} look @param {Team[]} [teams] whose pictures are wanted; by default all @param {number[]} [editions] likewise */
+export async function saveLook(look, teams, editions) {
 	const stored = await change(async c => {
 		const urls = await c.names(["pictures"]), current = new Set(picturesOf(look));
 		if (JSON.stringify(await c.get(["look"])) !== JSON.stringify(look)) c.put(["look"], look);
 		for (const url of urls) if (!current.has(url)) c.delete(["pictures", url]);
 		return urls;
 	});
-	for (const url of new Set(picturesOf(look, teams))) {
+	for (const url of new Set(picturesOf(look, teams, editions))) {
 		if (stored.includes(url)) continue;
 		const response = await fetch(url, { priority: "low", signal: AbortSignal.timeout(timeoutMs) }), type = response.headers.get("Content-Type");
 		if (!response.ok || !type?.startsWith("image/")) continue;
@@ -28,16 +29,17 @@ export async function saveLook(look, teams) {
 	}
 }
 
-/** Keeps the stored look current during a visit, with the pictures of the collected teams. @param {import("./visit.js").Visit} visit */
-export function keepLook({ store, signal }) {
-	/** @type {{ look?: Brand, friends?: unknown, own?: string, teams?: string }} */
+/** Keeps the stored look current during a visit, with the pictures of the collected teams and trading pins. @param {import("./visit.js").Visit} visit */
+export function keepLook({ store, trading, signal }) {
+	/** @type {{ look?: Brand, friends?: unknown, own?: string, entries?: unknown, collected?: string }} */
 	let saved = {};
 	async function update() {
 		// Only the stream refreshes the look during a visit, so a refreshed look is this event's.
-		if (!await brandRefreshed || saved.look === brand && saved.friends === store.state.friends && saved.own === store.state.account?.team) return;
-		const teams = albumOf(store).collected, before = saved;
-		saved = { look: brand, friends: store.state.friends, own: store.state.account?.team, teams: teams.map(({ id }) => id).join() };
-		if (before.look !== brand || before.teams !== saved.teams) await saveLook(brand, teams).catch(() => { saved = {}; });
+		if (!await brandRefreshed || saved.look === brand && saved.friends === store.state.friends && saved.own === store.state.account?.team
+			&& saved.entries === trading.entries) return;
+		const teams = albumOf(store).collected, editions = trading.owned.map(({ id }) => id), before = saved;
+		saved = { look: brand, friends: store.state.friends, own: store.state.account?.team, entries: trading.entries, collected: [teams.map(({ id }) => id), editions].join() };
+		if (before.look !== brand || before.collected !== saved.collected) await saveLook(brand, teams, editions).catch(() => { saved = {}; });
 	}
 	store.addEventListener("change", update, { signal });
 	void update();
@@ -51,8 +53,9 @@ export async function loadLook() {
 	const urls = new Map(pictures.map(({ url, type, bytes }) => [url, URL.createObjectURL(new Blob([bytes], { type }))]));
 	/** @template {{ picture?: string }} T @param {T} item */
 	const local = item => ({ ...item, picture: urls.get(item.picture ?? "") });
+	const editions = Object.fromEntries(Object.entries(look.editions ?? {}).map(([id, url]) => [id, urls.get(url) ?? ""]));
 	return {
-		look: { ...look, logo: urls.get(look.logo ?? ""), collectibles: look.collectibles.map(local), teams: look.teams?.map(local) },
+		look: { ...look, logo: urls.get(look.logo ?? ""), collectibles: look.collectibles.map(local), teams: look.teams?.map(local), editions },
 		complete: picturesOf(look).every(url => urls.has(url)),
 	};
 }

@@ -15,6 +15,10 @@ import { serialize } from "./serialize.js";
  * @property {api.ListScansResponse} scans
  * @property {{ announcements: api.Announcement[] }} announcements newest first
  * @property {{ ids: string[] }} readAnnouncements those that the wearer has dismissed
+ * @property {api.Editions} editions
+ * @property {api.Holdings} holdings
+ * @property {{ pack: number, epoch: number, owned: number[] }} opening the pack whose pins the wearer has yet to see, or 0, and their editions before it
+ * @property {{ keys: string[] }} seenTrades the completed trades that are no longer news
  * @property {api.MyCard} card
  * @property {api.MyDesign} design
  * @property {api.AccountState} account
@@ -42,6 +46,7 @@ const keys = {
 	account: ["account"], games: ["GetGames"], position: ["position"], met: ["met"], reviewed: ["reviewed pins"], dismissed: ["dismissed suggestions"],
 	design: ["GetDesign"], scans: ["ListScans"], layout: ["friends layout"], standing: ["GetStanding"], stepsStanding: ["GetStepsStanding"],
 	announcements: ["announcements"], readAnnouncements: ["read announcements"],
+	editions: ["editions"], holdings: ["holdings"], opening: ["opening pack"], seenTrades: ["seen trades"],
 	MEDAL_BRONZE: ["GetCertificate", "MEDAL_BRONZE"], MEDAL_SILVER: ["GetCertificate", "MEDAL_SILVER"], MEDAL_GOLD: ["GetCertificate", "MEDAL_GOLD"],
 };
 const names = /** @type {(keyof Parts)[]} */ (Object.keys(keys));

@@ -11,11 +11,11 @@ import { mergeAnnouncements } from "./announcements.js";
  */
 
 /** The topics that an update contains in full. */
-const wholeTopics = /** @type {const} */ (["face", "awards", "days", "card", "design", "account", "games", "scans"]);
+const wholeTopics = /** @type {const} */ (["face", "awards", "days", "card", "design", "account", "games", "scans", "editions", "holdings"]);
 export const allTopics = /** @type {const} */ ([...wholeTopics, "friends", "requests", "announcements", "brand"]);
 /** How many releases older than this page a gateway must be to lack a topic. @type {Partial<Record<Topic, number>>} */
-const lackedFrom = { announcements: 1, scans: 2, design: 4 };
-const oldestGateway = 4;
+const lackedFrom = { editions: 1, holdings: 1, announcements: 2, scans: 3, design: 5 };
+const oldestGateway = 5;
 
 /** For how long a new stream sends a heartbeat every 4 seconds. */
 const fastHeartbeatSeconds = 300;
@@ -133,8 +133,8 @@ export class Sync {
 		this.#fastUntilMs = Date.now() + 1000 * fastHeartbeatSeconds;
 		return {
 			topics, versions: Object.fromEntries(versions), minSeq: position?.seq, epoch: position?.epoch, fastHeartbeatSeconds,
-			...older < 3 && { resumeFriends: true },
-			...older < 4 && topics.includes("requests") && { badgeRequests: true },
+			...older < 4 && { resumeFriends: true },
+			...older < 5 && topics.includes("requests") && { badgeRequests: true },
 		};
 	}
 

@@ -12,9 +12,11 @@ import { Outbox, setNote } from "./outbox.js";
 import { Rollback } from "./rollback.js";
 import { SavedScans } from "./savedscans.js";
 import { serialize } from "./serialize.js";
+import { Signs } from "./signs.js";
 import { Store } from "./store.js";
 import { Sync, allTopics } from "./sync.js";
 import { Taps } from "./taps.js";
+import { Trading } from "./trading.js";
 
 /**
  * @import { Audience, Friend, Update } from "../../lib/messages.js"
@@ -50,6 +52,8 @@ export class Visit {
 		this.outbox = new Outbox(app, pin, this.store, this.signal);
 		this.actions = new Actions(app, pin, this.store);
 		this.complaints = new Complaints(app, pin, this.store, this.signal);
+		this.trading = new Trading(app, this.store);
+		this.signs = new Signs(this);
 		/** Absent if the wearer has no phone pin in this browser. */
 		this.taps = phone && new Taps(phoneApp, phone, this.store, this.outbox);
 		this.#sync = new Sync(app, this.store, allTopics.filter(topic => topic !== "requests" || phone === pin));
@@ -110,6 +114,7 @@ export class Visit {
 		this.#sync.rollback = new Rollback(Array.from(new Set([app, this.#phoneApp])), this.store, this.outbox, signal);
 		this.outbox.flush();
 		this.complaints.run();
+		this.trading.run(signal);
 		this.taps?.scans.run(signal);
 		const saved = new SavedScans(this, signal);
 		if (this.taps) syncNaming(this, this.taps);

@@ -9,6 +9,7 @@ import { report, reportLabel } from "./complaint.js";
 import { contacts, met, nameOf, noteField, saveButton } from "./contact.js";
 import { noPin } from "./likeness.js";
 import { openSheet } from "./sheet.js";
+import { friendTrade } from "./trade-offers.js";
 
 /**
  * @import { Friend } from "../../lib/messages.js"
@@ -57,7 +58,13 @@ function friendParts(visit, friend, head, scanned = false) {
 	const complain = () => report(visit, { wearer, card: friend.card ?? {} }, undefined, friend.card ? undefined : {
 		title: nameOf(friend), pin: friend.erased ? undefined : { wearer, design: friend.design }, times: [met(friend, shortTime)], note: visit.note(friend),
 	});
+	/** @type {ReturnType<typeof friendTrade> | undefined} */
+	let trade;
 	return {
+		showTrade() {
+			if (!trade && visit.trading.on) shared.after((trade = friendTrade(visit, wearer)).element);
+			trade?.render();
+		},
 		body: [shared, make("div", { className: "private" }, make("label", {}, words.privateNote, note.input), note.status),
 			make("menu", {}, save, ...scanned || visit.finished ? [] : [
 				button(words.unfriend, async () => {
@@ -81,24 +88,38 @@ function friendParts(visit, friend, head, scanned = false) {
 
 /** @param {Visit} visit @param {Friend} friend */
 export function friendRow(visit, friend) {
-	const summary = make("summary"), { body, update } = friendParts(visit, friend, summary);
-	return { element: make("li", {}, make("details", { name: "friend" }, summary, ...body)), update };
+	const summary = make("summary"), { body, update, showTrade } = friendParts(visit, friend, summary), details = make("details", { name: "friend" }, summary, ...body);
+	const render = () => { if (details.getClientRects().length) showTrade(); };
+	details.addEventListener("toggle", () => { // only an open row asks for the friend's spares
+		if (!details.open) return visit.store.removeEventListener("change", render);
+		visit.store.addEventListener("change", render, { signal: visit.signal });
+		render();
+	});
+	return { element: make("li", {}, details), update };
 }
 
 /** The card that scanning a friend shows. @param {Visit} visit @param {Friend} friend */
 export function friendCard(visit, friend) {
-	const head = make("div", { className: "portrait" }), { body, update } = friendParts(visit, friend, head, true);
-	return { element: make("div", { className: "known panel" }, head, ...body), update };
+	const head = make("div", { className: "portrait" }), { body, update, showTrade } = friendParts(visit, friend, head, true);
+	return {
+		element: make("div", { className: "known panel" }, head, ...body),
+		/** @param {Friend} latest */
+		update(latest) {
+			update(latest);
+			showTrade();
+		},
+	};
 }
 
 /** Opens a friend's sheet, which closes if the friendship ends. @param {Visit} visit @param {string} wearer */
 export function openFriend(visit, wearer) {
 	const current = () => visit.store.friends.find(friend => friend.wearer === wearer), friend = current();
 	if (!friend) return;
-	const head = make("div", { className: "portrait" }), { body, update } = friendParts(visit, friend, head);
+	const head = make("div", { className: "portrait" }), { body, update, showTrade } = friendParts(visit, friend, head);
 	openSheet(visit, [head, ...body], () => {
 		const latest = current();
 		if (latest) update(latest);
+		showTrade();
 		return latest && nameOf(latest);
 	});
 }

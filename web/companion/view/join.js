@@ -11,8 +11,9 @@ import { SoftwarePin } from "../../lib/pin.js";
 import { change, get } from "../../lib/store.js";
 import companionWords from "../../words/companion.js";
 import emailWords from "../../words/email.js";
+import tradeWords from "../../words/trading.js";
 import { fetchViews, loadViews } from "../loadviews.js";
-import { holdOffer } from "../model/address.js";
+import { holdOffer, signCode } from "../model/address.js";
 import { handoverFlag, inAppWarning, joinedElsewhere, linkWithOffer } from "./browsers.js";
 import { explained } from "./explained.js";
 import { languageChoice } from "./language.js";
@@ -29,11 +30,12 @@ const heading = (/** @type {string} */ text) => make("h1", {}, text), paragraph 
 
 /** Asks for a code or a hardware pin. Entering a code reloads the page. @param {string} notice @param {string} offer the pending scan, or "" @returns {Promise<Pin>} */
 export const welcome = (notice, offer) => new Promise(resolve => {
-	const installed = isInstalled(), byEmail = emailLinkButton(resolve, installed);
+	const installed = isInstalled(), byEmail = emailLinkButton(resolve, installed), sign = signCode(location.hash) && location.hash;
 	const help = installed ? explained(words.keep.needCode, words.keep.appCode) : explained(words.joinedBefore, words.joinedBeforeHelp);
 	void checkEvent();
 	void fetchViews().then(views => views && help.after(views.earlierContacts()));
-	screen(heading(installed ? words.keep.appTitle : words.welcome), notice !== "" && make("p", { className: "error", role: "alert" }, notice), inAppWarning(`${location.origin}/${offer}`),
+	screen(heading(installed ? words.keep.appTitle : words.welcome), notice !== "" && make("p", { className: "error", role: "alert" }, notice), inAppWarning(`${location.origin}/${offer || sign}`),
+		!!sign && make("p", { className: "notice sign" }, tradeWords.signJoin),
 		offer ? scannedNotice(offer) : paragraph(installed ? words.keep.appMeans : words.needsCode),
 		...installed ? [byEmail, pinForm(resolve)] : [pinForm(resolve), byEmail], help, languageChoice());
 });

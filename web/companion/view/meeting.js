@@ -5,6 +5,7 @@ import { enamelPin } from "../../lib/enamel.js";
 import companionWords from "../../words/companion.js";
 import friendWords from "../../words/friends.js";
 import meetingWords from "../../words/meeting.js";
+import tradeWords from "../../words/trading.js";
 import { albumOf, teamOf } from "../model/album.js";
 import { recentlyMet } from "../model/sync.js";
 import { findPerson, isWaiting } from "../model/waiting.js";
@@ -78,7 +79,8 @@ export function meeting(visit, ownPin) {
 	/** @param {Friend} friend @param {Person[]} met */
 	function showFriend(friend, met) {
 		const { wearer, card, erased } = friend, isNew = !store.state.met?.scanned || recentlyMet(store.state).includes(wearer);
-		const number = store.friends.length - store.friends.indexOf(friend), news = isNew ? teamNews(friend, store) : "", organisation = card?.organisation ?? "";
+		const number = store.friends.length - store.friends.indexOf(friend), organisation = card?.organisation ?? "";
+		const news = isNew ? [teamNews(friend, store), visit.trading.earnedPack && tradeWords.earned].filter(Boolean).join(" · ") : "";
 		const others = met.flatMap(other => other === friend || isWaiting(other) || other.erased ? [] : [{ design: other.design, wearer: other.wearer }]).slice(0, 2);
 		fill(theirs, [wearer, erased, friend.design, teamOf(friend), others], () => [...others.map(enamelPin), pinsOf(friend)]);
 		fill(who, [wearer, erased, card, met.length, number, news, isNew], () => [

@@ -49,9 +49,10 @@ async function drawFigures(pen, figures, top) {
 	}
 }
 
-/** Draws a row of team pins and the latest collectibles. They overlap if there are many. @param {Pen} pen @param {Summary} summary @param {number} y */
+/** Draws a row of trading pins, team pins and the latest collectibles. They overlap if there are many. @param {Pen} pen @param {Summary} summary @param {number} y */
 async function drawShelf(pen, summary, y) {
-	const most = 12, size = 88, teams = summary.teams.slice(0, Math.max(most / 2, most - summary.collectibles.length));
+	const most = 12, size = 88, room = Math.max(summary.trading.length ? most - 3 : most / 2, most - summary.collectibles.length);
+	const teams = [...summary.trading.slice(0, Math.max(Math.ceil(room / 2), room - summary.teams.length)), ...summary.teams].slice(0, room);
 	const loaded = await Promise.all(summary.collectibles.slice(teams.length - most).map(background => pictureIn({ design: { background } }, 240).catch(() => undefined)));
 	const pictures = loaded.filter(picture => picture !== undefined), count = teams.length + pictures.length, gap = teams.length && pictures.length ? 32 : 0;
 	const step = Math.min(size + 14, (inner - size - gap) / Math.max(count - 1, 1)), left = centre - (step * (count - 1) + gap) / 2;
@@ -80,7 +81,7 @@ function drawMore(pen, text, y) {
 
 /** It rejects if the artwork cannot be loaded, or if the signal aborts. @param {Summary} summary @param {AbortSignal} signal */
 export async function drawRecap(summary, signal) {
-	const { event, name, caption, figures, teams, collectibles, more } = summary;
+	const { event, name, caption, figures, teams, trading, collectibles, more } = summary;
 	const { "--fill": fill = "#24448f", "--on-fill": onFill = "#ffffff" } = event.colours ?? {};
 	const [logo] = await Promise.all([loadLogo(event.logo), loadParts()]);
 	const pen = createPen(width, height);
@@ -90,7 +91,7 @@ export async function drawRecap(summary, signal) {
 	if (name) rows.push([116, top => fit(pen, name, { size: 76, wrapBelow: 46, width: inner, colour: white }).draw(centre, top + 52)]);
 	if (caption) rows.push([76, top => fit(pen, caption, { size: 44, weight: 600, width: inner, colour: gold }).draw(centre, top + 28)]);
 	if (figures.length) rows.push([164, top => drawFigures(pen, figures, top)]);
-	if (teams.length + collectibles.length) rows.push([104, top => drawShelf(pen, summary, top + 50)]);
+	if (teams.length + trading.length + collectibles.length) rows.push([104, top => drawShelf(pen, summary, top + 50)]);
 	let top = height - 32 - rows.reduce((sum, [rowHeight]) => sum + rowHeight, 0);
 	const panelTop = top - 30, pinsBottom = panelTop - 24;
 

@@ -6,6 +6,7 @@ import { locale } from "../../lib/words.js";
 import awardWords from "../../words/awards.js";
 import faceWords from "../../words/face.js";
 import words from "../../words/recap.js";
+import tradeWords from "../../words/trading.js";
 import { albumOf } from "../model/album.js";
 import { wornDesign } from "./wearing.js";
 
@@ -23,6 +24,7 @@ import { wornDesign } from "./wearing.js";
  * @property {Pin[]} pins the newest friends' pins
  * @property {string} more how many other pins there are, such as "+850", or ""
  * @property {Pin[]} teams
+ * @property {Pin[]} trading one of each edition, the rarest first
  * @property {string[]} collectibles ids
  * @property {Figure[]} figures
  */
@@ -42,12 +44,13 @@ export function summarise(visit, named) {
 	const { friends, state: { awards, days } } = visit.store, album = albumOf(visit.store);
 	const collectibles = awards?.backgrounds.filter(b => !b.revoked).map(b => b.background) ?? [];
 	const pins = friends.filter(friend => !friend.erased).slice(0, maxPins).map(({ design, wearer }) => ({ design, wearer }));
-	const medal = bestMedal(visit);
+	const medal = bestMedal(visit), { owned } = visit.trading;
 	const steps = days?.days.reduce((sum, day) => sum + day.steps, 0) ?? 0;
 	/** @type {Figure[]} */
 	const figures = [];
 	if (friends.length) figures.push({ value: number(friends.length), label: words.pins({ n: friends.length }) });
 	if (album.collected.length) figures.push({ value: number(album.collected.length), total: number(album.teams.length), label: words.teams });
+	if (owned.length) figures.push({ value: number(owned.length), label: tradeWords.figure({ n: owned.length }) });
 	if (medal) figures.push({ medal, label: awardWords.medals[medal] });
 	if (collectibles.length) {
 		figures.push({ value: number(collectibles.length), total: number(Math.max(brand.collectibles.length, collectibles.length)), label: words.collectibles });
@@ -62,6 +65,7 @@ export function summarise(visit, named) {
 		pins,
 		more: pins.length > 0 && friends.length > pins.length ? `+${number(friends.length - pins.length)}` : "",
 		teams: album.collected.map(team => ({ team })),
+		trading: owned.sort((a, b) => (a.limit || Infinity) - (b.limit || Infinity) || 0).map(({ id, design }) => ({ design, edition: id })),
 		collectibles,
 		figures,
 	};

@@ -5,6 +5,7 @@ import { setTitle } from "../../lib/brand.js";
 import { button, make } from "../../lib/dom.js";
 import { locale } from "../../lib/words.js";
 import words from "../../words/companion.js";
+import tradeWords from "../../words/trading.js";
 
 /**
  * A screen of a signed-in wearer. render draws the store, and must be cheap if nothing changed.
@@ -42,7 +43,8 @@ export function describe(error) {
 	if (error instanceof Refused) {
 		if (error.reason === "YOUNG_SESSION") return words.waits({ date: dateTime(error.metadata.due_ms) });
 		if (error.metadata.moved) return words.moved;
-		const known = words.poster[/** @type {"full"} */ (error.metadata.poster)] ?? words.problems[/** @type {"STALE"} */ (error.reason)];
+		const known = words.poster[/** @type {"full"} */ (error.metadata.poster)] ?? tradeWords.refusals[/** @type {"OFF"} */ (error.metadata.refusal)]
+			?? words.problems[/** @type {"STALE"} */ (error.reason)];
 		if (known || error.passes) return known ?? words.unavailable;
 	}
 	console.warn(error);

@@ -1,5 +1,5 @@
 // drawRecap is a function that draws the recap of a synthetic wearer.
-async ({ friends, name, event, colours, teams = 0, medals = 0, collectibles = 0, steps = [], moreDays }) => {
+async ({ friends, name, event, colours, teams = 0, traded = 0, medals = 0, collectibles = 0, steps = [], moreDays }) => {
 	const [{ brand }, { summarise, altText }, { drawRecap }] = await Promise.all([
 		import("/web/lib/brand.js").then(async module => (await module.loadBrand(), module)),
 		import("/web/companion/view/recap-summary.js"), import("/web/companion/view/recap-picture.js")]);
@@ -14,7 +14,8 @@ async ({ friends, name, event, colours, teams = 0, medals = 0, collectibles = 0,
 		medals: ["BRONZE", "SILVER", "GOLD"].slice(0, medals).map(medal => ({ medal: "MEDAL_" + medal })),
 	};
 	const state = { awards, days: { days: steps.map(steps => ({ steps })), nextPageToken: moreDays } };
-	const summary = summarise({ app: { wearer: name }, outbox: new Map(), sharedCard: { name }, store: { friends: list, state } }, true);
+	const trading = { owned: Array.from({ length: traded }, (_, i) => ({ id: i + 1, limit: 0, design: { motif: ["fox", "cat", "bee"][i % 3] } })) };
+	const summary = summarise({ app: { wearer: name }, trading, outbox: new Map(), sharedCard: { name }, store: { friends: list, state } }, true);
 	const canvas = await drawRecap(summary, new AbortController().signal);
 	const overlap = (a, b) => a !== b && a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
 	return {

@@ -1,0 +1,269 @@
+//go:build browser
+
+package browser
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/chromedp/chromedp"
+
+	"pinfold/client"
+	"pinfold/cmd/internal/harness"
+	"pinfold/internal/i18n"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+)
+
+// editTrading changes the default or saved editions, and returns the fragment of each place's sign.
+func (v *venue) editTrading(edit func(*gatewayv1.Editions)) (signs []string) {
+	v.t.Helper()
+	organiser := gatewayv1.NewOrganiserServiceClient(v.Organiser(v.t))
+	setup, err := organiser.GetTrading(v.t.Context(), gatewayv1.GetTradingRequest_builder{Attendees: 400}.Build())
+	if err != nil {
+		v.t.Fatal(err)
+	}
+	edit(setup.GetEditions())
+	setup, err = organiser.SaveTrading(v.t.Context(), gatewayv1.SaveTradingRequest_builder{Version: setup.GetVersion(), Editions: setup.GetEditions(), Attendees: 400}.Build())
+	if err != nil {
+		v.t.Fatal(err)
+	}
+	for _, sign := range setup.GetSigns() {
+		signs = append(signs, "#place="+sign.GetCode())
+	}
+	return signs
+}
+
+// onlyInPacks removes all other editions from the packs, so that a test knows what can be drawn.
+func onlyInPacks(ids ...uint32) func(*gatewayv1.Editions) {
+	return func(e *gatewayv1.Editions) {
+		for _, edition := range e.GetSeries()[0].GetEditions() {
+			edition.SetWeight(0)
+			if slices.Contains(ids, edition.GetId()) {
+				edition.SetWeight(10)
+			}
+		}
+	}
+}
+
+func (v guest) seesTrading(words string) {
+	v.Helper()
+	v.visitor.sees(v.textIn(words, "trading"))
+}
+
+func (v guest) tapOn(selector string) {
+	v.Helper()
+	v.click(usable(selector, "true"))
+}
+
+// goToFragment changes the address without loading the page, once its dialogs have closed.
+func (v guest) goToFragment(fragment string) {
+	v.Helper()
+	v.until(fmt.Sprintf(`!history.state?.dialogs && (location.hash = %q)`, fragment))
+}
+
+// ownsCopies waits until the album shows so many copies of an edition.
+func (v guest) ownsCopies(edition, n int) {
+	v.Helper()
+	v.until(fmt.Sprintf(`(tile => tile && Number(tile.querySelector(".count")?.textContent.slice(1) ?? tile.matches(".owned > *")) === %d)(document.querySelector('.series [value="%d"]'))`, n, edition))
+}
+
+// checkTrading checks a screen's layout once its animations have ended.
+func (v guest) checkTrading(screen string) {
+	v.Helper()
+	v.until(`document.getAnimations().every(a => (a.effect.getTiming().iterations === Infinity || a.finish(), true))`)
+	v.checkLayout("trading-" + screen)
+	if *shots != "" {
+		v.light("dark")
+		v.capture("dark-trading-" + screen)
+		v.light("light")
+	}
+}
+
+// checkTabsFit measures all six tabs with their names in each language, on the narrowest phone.
+func (v guest) checkTabsFit() {
+	v.Helper()
+	if err := chromedp.Do(v.ctx, chromedp.EmulateViewport(320, 640)); err != nil {
+		v.Fatal(err)
+	}
+	for _, lang := range i18n.Languages() {
+		var names string
+		for _, tab := range []string{"tap", "friends", "trade", "awards", "steps", "me"} {
+			names += fmt.Sprintf("%q,", i18n.Format(lang, "companion/views/"+tab))
+		}
+		for _, name := range evaluate[[]string](v.window, `(names => {
+			const nav = document.querySelector("nav"), copy = nav.cloneNode(true), text = new Range();
+			nav.after(copy);
+			const links = names.map((textContent, i) => Object.assign(copy.children[i], { textContent, hidden: false, ariaCurrent: "page" }));
+			const tight = links.filter(a => (text.selectNodeContents(a), text.getBoundingClientRect().width + 2 > a.offsetWidth || a.offsetWidth < 44));
+			copy.remove();
+			return tight.map(a => a.textContent);
+		})([`+names+`])`) {
+			v.Errorf("%s: the tab %q does not fit", lang, name)
+		}
+	}
+}
+
+// TestCompanionTrading has two people open packs, swap, give a pin away and visit places, until the event closes.
+func TestCompanionTrading(t *testing.T) {
+	t.Parallel()
+	const fox, cat, panda, bee, lion, whale, booth = 101, 102, 103, 107, 110, 112, 1_000_001
+	v := startVenue(t, noCamera)
+	ana := v.attendee("en", "Ana Silva", "ana@example.org")
+	ana.wantTexts("nav a", "Pin", "Friends", "Awards", "Me")
+	later := time.Now().AddDate(0, 0, 5).Format(time.DateOnly)
+	signs := v.editTrading(func(e *gatewayv1.Editions) {
+		e.SetOn(true)
+		onlyInPacks(fox)(e)
+		e.SetSeries(append(e.GetSeries()[:1], gatewayv1.Series_builder{FirstDay: later}.Build()))
+		e.SetPlaces([]*gatewayv1.Edition{
+			gatewayv1.Edition_builder{Name: "Robot booth", Limit: 1}.Build(), gatewayv1.Edition_builder{Name: "Closing party", FirstDay: later}.Build(),
+		})
+	})
+
+	t.Log("A pack whose response is lost shows the same pins")
+	ana.tapOn(`nav [href="#trade"][data-badge]`)
+	ana.seesTrading("packs({ n: 1 })")
+	ana.checkTrading("tab")
+	ana.loseResponse("OpenPack")
+	ana.tapOn(".packs .act")
+	ana.seesTrading("retrying")
+	ana.checkTrading("retrying")
+	ana.goOnline()
+	ana.wantTexts(".reveal small, .reveal .chip", "No. 1", "New", "No. 2", "Spare", "No. 3", "Spare")
+	ana.checkTrading("pack")
+	ana.tapOn(".reveal .done")
+	ana.ownsCopies(fox, 3)
+	ana.seesTrading("noPacks")
+
+	t.Log("A sign that is scanned before joining gives its pin afterwards")
+	ben := v.smallPhone("ar")
+	ben.open(signs[0])
+	ben.seesTrading("signJoin")
+	ben.checkTrading("welcome")
+	ben.open(pinLink(v.browser, v.Fixture, t))
+	ben.join("Ben", "ben@example.org")
+	ben.seesTrading("visited")
+	ben.checkTrading("place")
+	ben.tapOn(".reveal .done")
+
+	t.Log("A new friend earns a pack")
+	ana.showView("tap")
+	ben.goToFragment(fragmentOf(ana.scan()))
+	ben.press("connect")
+	ana.seesTrading("earned")
+	ana.checkTrading("earned")
+	v.editTrading(onlyInPacks(cat))
+	ben.showView("trade")
+	ben.tapOn(".packs .act")
+	ben.ownsCopies(cat, 3)
+	v.editTrading(onlyInPacks(lion))
+	ben.tapOn(".reveal .act")
+	ben.seesTrading("numberOf({ n: 3, all: 40 })")
+	ben.checkTrading("rare")
+	ben.tapOn(".reveal .done")
+
+	t.Log("The album names the friend with a spare")
+	ana.showView("trade")
+	ana.tapOn(fmt.Sprintf(`.available [value="%d"]`, lion))
+	ana.seesTrading(`hasSpare({ name: "Ben" })`)
+	ana.seesTrading("left({ n: 37, all: 40 })")
+	ana.checkTrading("missing")
+	ana.tapOn(".sheet .close")
+
+	t.Log("The suggested swap takes two presses to send and one to accept")
+	ana.showView("friends")
+	ben.showView("tap")
+	ana.tapOn(".collection .pinboard button")
+	ana.wantTexts(".sheet .terms bdi", "Fox", "Cat")
+	ana.checkTrading("friend")
+	ana.tapOn(".sheet .send")
+	ana.seesTrading(`offerTo({ name: "Ben" })`)
+	ben.tapOn("#met .trade-offered")
+	ben.until(usable(".trade-received .accept", "true"))
+	ben.checkTrading("offer")
+	ben.checkView("offer")
+	ben.tapOn(".trade-received .accept")
+	for _, h := range []handset{ana, ben} {
+		h.until(usable(".trade-done", "true"))
+		h.checkTrading("done")
+		h.tapOn(".trade-done .dismiss")
+	}
+	ben.ownsCopies(fox, 1)
+	ben.ownsCopies(cat, 2)
+
+	t.Log("A gift of an only copy asks first. It can be withdrawn or declined, and its sender learns of the trade after reopening the page")
+	give := func() {
+		ana.tapOn(".sheet .choose")
+		ana.tapOn(fmt.Sprintf(`.compose [name=give][value="%d"]`, cat))
+		ana.tapOn(`.compose [name=get][value="0"]`)
+		ana.seesTrading("sendGift")
+		ana.checkTrading("compose")
+		ana.tapOn(".compose + menu .send")
+		ana.seesTrading("lastAsk")
+		ana.tapOn("dialog .act.danger")
+		ana.until(`!document.querySelector(".compose") && document.querySelector(".sheet .withdraw")`)
+	}
+	give()
+	ben.until(usable(".trade-received", "true"))
+	ana.tapOn(".sheet .withdraw")
+	ben.until(`!document.querySelector(".trade-received")`)
+	give()
+	ben.tapOn(".trade-received .decline")
+	give()
+	ana.awaitHistory()
+	if err := chromedp.Do(ana.ctx, chromedp.Navigate("about:blank")); err != nil {
+		t.Fatal(err)
+	}
+	ben.tapOn(".trade-received .accept")
+	ben.ownsCopies(cat, 3)
+	ana.open("#tap")
+	ana.tapOn("#met .trade-done")
+	ana.seesTrading(`gaveTo({ name: "Ben" })`)
+	ana.ownsCopies(cat, 0)
+	ana.checkTrading("gift")
+	ana.tapOn(".trade-done .dismiss")
+	v.editTrading(onlyInPacks(panda, bee, whale))
+	ana.tapOn(".packs .act")
+	ana.until(`document.querySelectorAll(".reveal .copy").length === 3`)
+	ana.checkTrading("mixed")
+	ana.tapOn(".reveal .done")
+
+	t.Log("The album opens offline, and a sign waits for the connection")
+	ana.goOffline()
+	ana.open(signs[0])
+	ana.seesTrading("signWaits")
+	ana.ownsCopies(fox, 2)
+	ana.checkTrading("offline")
+	ana.goOnline()
+	ana.seesTrading("refusals.SOLD_OUT")
+	ana.checkTrading("sold-out")
+	for _, scan := range [][2]string{{signs[0], "again"}, {signs[1], "refusals.WRONG_DAY"}, {"#place=replaced", "oldSign"}} {
+		ben.goToFragment("#scan")
+		ben.press("pasteLink")
+		ben.paste(usable("dialog input", "true"), "http://"+v.host+"/"+scan[0])
+		ben.tapOn("dialog .act")
+		ben.seesTrading(scan[1])
+		ben.tapOn(".reveal .done")
+	}
+	ben.ownsCopies(booth, 1)
+	ana.tapOn(".reveal .done")
+
+	t.Log("After closing, the album stays without actions, and the recap counts the pins")
+	v.SetClosing(t, client.Now(), harness.Timeout)
+	ana.seesTrading("refusals.CLOSED")
+	ana.until(`!` + usable(".trading .act, nav [data-badge]", "true"))
+	ana.ownsCopies(fox, 2)
+	ana.checkTabsFit()
+	ana.goToFragment("#recap")
+	ana.until(usable(".recap img", `/\d trading pins/.test(e.alt)`))
+	ana.capture("trading-recap")
+
+	t.Log("The keepsake has the album")
+	wearer := poll[string](ana.visitor, `import("/web/companion/model/keepsakes.js").then(m => m.keepsakesIn(0)).then(all => all[0].wearer)`)
+	ana.open("&keepsake=0-" + wearer + "#trade")
+	ana.wantTexts("nav a", "Pin", "Friends", "Trade", "Awards")
+	ana.ownsCopies(fox, 2)
+	ana.checkTrading("keepsake")
+}

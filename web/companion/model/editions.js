@@ -1,0 +1,63 @@
+/** Computes the album of trading pins and the best swaps from the event's editions and the wearer's holdings. */
+
+/**
+ * @import { Edition, Series, Spares } from "../../lib/messages.js"
+ * @import { State } from "./store.js"
+ *
+ * An edition with its series, which a place pin lacks, and the numbers of the wearer's copies in ascending order.
+ * @typedef {Edition & { series?: Series, numbers: number[], when: "past" | "now" | "future" }} Entry
+ * @typedef {{ give: Entry, get: Entry }} Swap
+ */
+
+/** @param {{ firstDay: string, lastDay: string }} days @param {string} today @returns {Entry["when"]} */
+const whenOf = ({ firstDay, lastDay }, today) => firstDay > today ? "future" : lastDay && lastDay < today ? "past" : "now";
+
+/** Returns every edition by id, in the organiser's order. It is empty unless trading is on. @param {State} state @returns {Map<number, Entry>} */
+export function entriesOf({ editions, holdings }) {
+	/** @type {Map<number, Entry>} */
+	const entries = new Map();
+	if (!editions?.on || !holdings) return entries;
+	for (const series of editions.series) {
+		for (const edition of series.editions) entries.set(edition.id, { ...edition, series, numbers: [], when: whenOf(series, holdings.day) });
+	}
+	for (const place of editions.places) entries.set(place.id, { ...place, numbers: [], when: whenOf(place, holdings.day) });
+	for (const { edition, number } of holdings.copies) entries.get(edition)?.numbers.push(number);
+	return entries;
+}
+
+/** @param {Entry} entry */
+export const isOwned = ({ numbers }) => numbers.length > 0;
+
+/**
+ * Returns the album's pages: the current series, the places, and then the other series, newest first. A future series stays a secret,
+ * unless the wearer has one of its pins. `next` is the first of those secrets.
+ * @param {Map<number, Entry>} entries
+ */
+export function albumPages(entries) {
+	/** @type {Map<Series | undefined, Entry[]>} */
+	const groups = new Map();
+	for (const entry of entries.values()) groups.set(entry.series, [...groups.get(entry.series) ?? [], entry]);
+	const all = Array.from(groups, ([series, list]) => ({ series, entries: list, rank: !series ? 1 : list[0].when === "now" ? 0 : 2 }));
+	const secret = all.filter(page => page.series && page.entries[0].when === "future" && !page.entries.some(isOwned));
+	return {
+		pages: all.filter(page => !secret.includes(page)).sort((a, b) => a.rank - b.rank || (b.series?.number ?? 0) - (a.series?.number ?? 0)),
+		next: secret.flatMap(page => page.series ?? []).sort((a, b) => a.firstDay.localeCompare(b.firstDay)).at(0),
+	};
+}
+
+/** The copy that the wearer gives. It is always the highest, so two offers cannot take an edition's last two copies. @param {Entry} entry */
+export const copyToGive = ({ id, numbers }) => ({ edition: id, number: numbers.at(-1) ?? 0 });
+
+/**
+ * Returns the best swap in which both people give a spare and get a pin that they lack. It prefers pins of equal rarity, then a rare pin or
+ * one that has left the packs, and then the spare of which the wearer has most. It never suggests a rare pin for a common one.
+ * @param {Map<number, Entry>} entries @param {Spares} spares may be older than the entries @param {number} [wanted] the only edition to ask for
+ * @returns {Swap | undefined}
+ */
+export function bestSwap(entries, { has, lacks }, wanted) {
+	const gets = has.flatMap(id => entries.get(id) ?? []).filter(entry => !isOwned(entry) && (!wanted || entry.id === wanted));
+	const gives = lacks.flatMap(id => entries.get(id) ?? []).filter(entry => entry.numbers.length > 1);
+	const score = (/** @type {Swap} */ { give, get }) =>
+		(!give.limit === !get.limit ? 400 : 0) + (get.limit ? 200 : 0) + (get.when === "past" ? 100 : 0) + Math.min(give.numbers.length, 99);
+	return gets.flatMap(get => gives.filter(give => get.limit || !give.limit).map(give => ({ give, get }))).sort((a, b) => score(b) - score(a)).at(0);
+}

@@ -1,0 +1,62 @@
+/** Sends the codes of the signs that the wearer has scanned. A code stays in the browser until the gateway has answered it. */
+
+import { Refused } from "../../lib/api.js";
+import { editSigns, holdSign, signCode } from "./address.js";
+import { callTimeoutMs } from "./scans.js";
+import { serialize } from "./serialize.js";
+
+/** @typedef {{ edition: number, number: number, again: boolean, refusal: string }} Outcome number is 0 if the visit gave no copy */
+
+export class Signs {
+	/** Whether a stored code is waiting for a connection. */
+	waiting = false;
+	/** The outcomes that the wearer has not seen, oldest first. @type {Outcome[]} */
+	outcomes = [];
+	#visit;
+
+	/** @param {Pick<import("./visit.js").Visit, "app" | "store" | "trading" | "signal">} visit */
+	constructor(visit) {
+		this.#visit = visit;
+	}
+
+	/** Sends the stored codes and each newly scanned one, until the visit ends. */
+	run() {
+		const { app, signal } = this.#visit;
+		addEventListener("hashchange", () => { if (signCode(location.hash)) holdSign().then(this.#send, console.warn); }, { signal });
+		document.addEventListener("visibilitychange", this.#send, { signal });
+		app.addEventListener("online", this.#send, { signal });
+		this.#send();
+	}
+
+	#send = serialize(async () => {
+		const { app, store, signal } = this.#visit;
+		while (!signal.aborted && app.wearer && !document.hidden) {
+			const [sign] = await editSigns(signs => signs);
+			try {
+				if (sign) await this.#report(sign);
+			} catch (error) {
+				if (!this.waiting) store.notify();
+				this.waiting = true;
+				throw error;
+			}
+			if (sign || this.waiting) store.notify();
+			this.waiting = false;
+			if (!sign) return;
+		}
+	});
+
+	/** After a lost response, the gateway reports a repeated visit. The places visited before the first attempt tell the two apart. @param {import("./address.js").Sign} sign */
+	async #report({ code, visited }) {
+		const { store, trading } = this.#visit;
+		if (!visited) await editSigns(signs => signs.map(sign => sign.code === code ? { code, visited: store.state.holdings?.visited ?? [] } : sign));
+		const outcome = await trading.command("VisitPlace", { code }, AbortSignal.timeout(callTimeoutMs)).then(
+			({ edition, number, again }) => ({ edition, number, again: again && (visited?.includes(edition) ?? true), refusal: number ? "" : "SOLD_OUT" }),
+			error => {
+				if (!(error instanceof Refused && (error.metadata.refusal || error.code === "invalid_argument"))) throw error;
+				return { edition: Number(error.metadata.edition ?? 0), number: 0, again: false, refusal: error.metadata.refusal ?? "UNKNOWN_EDITION" };
+			});
+		await editSigns(signs => signs.filter(sign => sign.code !== code));
+		if (signCode(location.hash) === code) history.replaceState(history.state, "", "#trade"); // or a reload would scan it again
+		this.outcomes.push(outcome);
+	}
+}

@@ -1,0 +1,201 @@
+/** The wearer's packs, offers and trades. The stream brings the result of each command to the store, and every command can be repeated. */
+
+import { Refused, persist, sleep } from "../../lib/api.js";
+import { copyToGive, entriesOf, isOwned } from "./editions.js";
+
+/**
+ * @import { Copy, Methods, Spares, TradeOffer } from "../../lib/messages.js"
+ * @import { Entry } from "./editions.js"
+ * @import { State } from "./store.js"
+ */
+
+/** How old the friends' spares and the counts of copies may be: on a screen that stays open, and on one that has just opened. */
+const maxAgeMs = { shown: 30_000, opened: 2_000 };
+/** How long a confirmed command waits for the stream, and how far apart a friend and their pack may arrive. */
+const streamLagMs = 3_000;
+
+/** Identifies a trade. A restore may give its id to another one. @param {TradeOffer} trade */
+const keyOf = ({ id, sender, copy }) => `${id} ${sender} ${copy?.edition} ${copy?.number}`;
+
+export class Trading {
+	#app;
+	#store;
+	/** @type {{ state: State, entries: Map<number, Entry> }} */
+	#cache = { state: {}, entries: new Map() };
+	/** When each list was last requested, and the state for which it was. @type {Map<string, { atMs: number, basis: string }>} */
+	#requested = new Map();
+	#earnedMs = 0;
+	/** The last responses of ListSpares, by friend, or by "" for all friends. @type {Map<string, Spares[]>} */
+	spares = new Map();
+	/** How many copies of each edition exist, once that is loaded. @type {Map<number, number>} */
+	issued = new Map();
+
+	/** @param {import("../../lib/app.js").App} app @param {import("./store.js").Store} store */
+	constructor(app, store) {
+		this.#app = app;
+		this.#store = store;
+	}
+
+	/** The editions by id. It is the same map until the editions or the holdings change. */
+	get entries() {
+		const { state } = this.#store, cached = this.#cache.state;
+		if (state.editions !== cached.editions || state.holdings !== cached.holdings) this.#cache = { state, entries: entriesOf(state) };
+		return this.#cache.entries;
+	}
+
+	get on() {
+		return this.entries.size > 0;
+	}
+
+	/** The refusal that every command would get now, or "". */
+	get barred() {
+		const { games } = this.#store.state;
+		if (!this.on) return "OFF";
+		if (games?.finished || this.#app.nowMs >= (Number(games?.closesMs) || Infinity)) return "CLOSED";
+		return this.#store.restriction === "suspended" ? "SUSPENDED" : "";
+	}
+
+	/** Whether a series is in packs today. */
+	get hasSeries() {
+		return Array.from(this.entries.values()).some(entry => entry.weight > 0 && entry.when === "now");
+	}
+
+	/** The pack that was pressed, but whose pins the wearer has not seen. */
+	get #unseenPack() {
+		const { opening, position } = this.#store.state;
+		return opening?.pack && opening.epoch === position?.epoch ? opening : undefined;
+	}
+
+	/** How many packs the wearer can open now, including one whose response was lost. */
+	get packs() {
+		const { holdings } = this.#store.state;
+		if (!holdings || this.barred) return 0;
+		return (this.hasSeries ? Math.min(holdings.packs, holdings.packsLeftToday) : 0) + Number((this.#unseenPack?.pack ?? Infinity) < holdings.nextPack);
+	}
+
+	/** The open offers from and to the wearer, oldest first. */
+	get offers() {
+		return this.barred ? [] : this.#store.state.holdings?.offers ?? [];
+	}
+
+	get received() {
+		return this.offers.filter(offer => offer.recipient === this.#app.wearer);
+	}
+
+	/** The completed trades that the wearer has not dismissed on this device, oldest first. */
+	get news() {
+		const { holdings, seenTrades } = this.#store.state;
+		return this.on && holdings && seenTrades ? holdings.trades.filter(trade => !seenTrades.keys.includes(keyOf(trade))) : [];
+	}
+
+	/** @param {TradeOffer[]} trades */
+	dismiss(trades) {
+		if (trades.length > 0) this.#store.set({ seenTrades: { keys: [...this.#store.state.seenTrades?.keys ?? [], ...trades.map(keyOf)] } });
+	}
+
+	/** Whether the newest friend has earned the wearer a pack. */
+	get earnedPack() {
+		return this.hasSeries && this.#earnedMs > (this.#store.state.met?.atMs ?? Infinity) - streamLagMs;
+	}
+
+	/** Follows the store until the signal aborts. @param {AbortSignal} signal */
+	run(signal) {
+		let before = this.#store.state;
+		this.#store.addEventListener("change", () => {
+			const { holdings: was, position } = before, { holdings, seenTrades, position: now } = before = this.#store.state;
+			if (position?.epoch !== now?.epoch) for (const cache of [this.#requested, this.spares, this.issued]) cache.clear();
+			if (!holdings || holdings === was && seenTrades) return;
+			if (was?.nextPack && holdings.packs + holdings.nextPack > was.packs + was.nextPack) this.#earnedMs = Date.now();
+			const keys = holdings.trades.map(keyOf).filter(key => seenTrades?.keys.includes(key) ?? true); // a new device has no news
+			if (keys.length !== seenTrades?.keys.length) this.#store.set({ seenTrades: { keys } });
+		}, { signal });
+	}
+
+	/**
+	 * Makes a command. Every final refusal gets the metadata `refusal`, which selects its text.
+	 * @template {"OpenPack" | "VisitPlace" | "MakeOffer" | "AnswerOffer"} M
+	 * @param {M} method @param {Methods[`TradingService/${M}`]["request"]} request @param {AbortSignal} [signal]
+	 * @returns {Promise<Methods[`TradingService/${M}`]["response"]>}
+	 */
+	async command(method, request, signal) {
+		try {
+			return /** @type {any} */ (await this.#app.call(`TradingService/${method}`, request, { signal }));
+		} catch (error) {
+			if (error instanceof Refused && ["CLOSED", "SUSPENDED"].includes(error.reason)) error.metadata.refusal = error.reason;
+			throw error;
+		}
+	}
+
+	/**
+	 * Opens the next pack, or the one whose response was lost, and retries until the signal aborts.
+	 * @param {{ signal: AbortSignal, failed: () => void }} options @returns {Promise<{ pack: number, copies: (Copy & { isNew: boolean })[] }>}
+	 */
+	async openPack(options) {
+		const store = this.#store, { holdings, position } = store.state, clear = () => store.set({ opening: { pack: 0, epoch: 0, owned: [] } });
+		const opening = this.#unseenPack ?? { pack: holdings?.nextPack ?? 0, epoch: position?.epoch ?? 0, owned: this.owned.map(({ id }) => id) };
+		const { pack } = opening, owned = new Set(opening.owned);
+		store.set({ opening });
+		const { copies } = await persist(() => this.command("OpenPack", { pack }, options.signal), options).catch(error => {
+			if (error.metadata?.refusal) clear();
+			throw error;
+		});
+		clear();
+		return { pack, copies: copies.map(copy => ({ ...copy, isNew: !owned.has(copy.edition) && !!owned.add(copy.edition) })) };
+	}
+
+	/** The editions of which the wearer has a copy. */
+	get owned() {
+		return Array.from(this.entries.values()).filter(isOwned);
+	}
+
+	/** @param {string} friend @param {Entry} give @param {Entry} [get] absent for a gift */
+	async offer(friend, give, get) {
+		const { id } = await this.command("MakeOffer", { friend, copy: copyToGive(give), wanted: get?.id ?? 0 });
+		await this.#streamShows(() => this.offers.some(offer => offer.id === id));
+	}
+
+	/** Accepts, declines or withdraws an offer. @param {TradeOffer} offer @param {boolean} accept */
+	async answer({ id }, accept) {
+		await this.command("AnswerOffer", { offer: id, accept });
+		await this.#streamShows(() => this.offers.every(offer => offer.id !== id));
+	}
+
+	/** Keeps a pressed button busy until the screen shows its result. @param {() => boolean} condition */
+	async #streamShows(condition) {
+		const shown = new AbortController(), check = () => { if (condition()) shown.abort(); };
+		this.#store.addEventListener("change", check, { signal: shown.signal });
+		check();
+		await sleep(streamLagMs, shown.signal);
+		shown.abort();
+	}
+
+	/** Loads the spares of one friend, or of all for "", if they are due. @param {string} friend @param {boolean} opened whether their screen has just opened */
+	loadSpares(friend, opened) {
+		if (this.barred || !this.#store.friends.length) return;
+		this.#load(`spares ${friend}`, opened, () => this.#app.call("TradingService/ListSpares", { friend }), ({ friends }) => this.spares.set(friend, friends));
+	}
+
+	/** Loads the counts of copies if they are due. @param {boolean} opened as in loadSpares */
+	loadCounts(opened) {
+		this.#load("counts", opened, () => this.#app.call("TradingService/ListEditions", {}), ({ series, places }) => {
+			this.issued = new Map([...series.flatMap(one => one.editions), ...places].map(({ id, issued }) => [id, issued]));
+		});
+	}
+
+	/**
+	 * Makes a call if its last response is old, or if the wearer's pins or friends have changed. After a failure, that response stays.
+	 * @template T @param {string} name @param {boolean} opened @param {() => Promise<T>} call @param {(response: T) => unknown} apply
+	 */
+	#load(name, opened, call, apply) {
+		if (!this.#app.online) return this.#requested.clear();
+		const last = this.#requested.get(name), basis = JSON.stringify([this.#store.state.holdings?.copies, this.#store.friends.length]);
+		if (last?.basis === basis && Math.abs(Date.now() - last.atMs) < maxAgeMs[opened ? "opened" : "shown"]) return;
+		const attempt = { atMs: Date.now(), basis };
+		this.#requested.set(name, attempt);
+		call().then(response => {
+			if (this.#requested.get(name) !== attempt) return;
+			apply(response);
+			this.#store.notify();
+		}, () => {});
+	}
+}

@@ -1,0 +1,64 @@
+/** The album, suggested swaps, packs, the news of trades and scanned signs. */
+
+import { editSigns } from "../companion/model/address.js";
+import { albumPages, bestSwap, entriesOf } from "../companion/model/editions.js";
+import { Signs } from "../companion/model/signs.js";
+import { Trading } from "../companion/model/trading.js";
+import { Refused } from "../lib/api.js";
+import { equal, test } from "./harness.js";
+import { a, modelTest } from "./model.js";
+import { until } from "./tab.js";
+
+const edition = (id, limit = 0) => ({ id, limit, weight: 1, firstDay: "", lastDay: "" });
+const series = (number, firstDay, lastDay) => ({ number, firstDay, lastDay, editions: [edition(100 * number + 1), edition(100 * number + 2), edition(100 * number + 10, 40)] });
+const editions = { on: true, series: [series(1, "", "2030-01-03"), series(2, "2030-01-04", "2030-01-06"), series(3, "2030-01-07", "")], places: [edition(9)] };
+const holdings = (ids, rest) =>
+	({ day: "2030-01-04", packs: 1, packsLeftToday: 3, nextPack: 1, copies: ids.map((id, i) => ({ edition: id, number: i + 1 })), offers: [], visited: [], trades: [], ...rest });
+
+test("the album and the best swap", () => {
+	const entries = entriesOf({ editions, holdings: holdings([101, 101, 201, 201, 201, 210, 210]) }), { pages, next } = albumPages(entries);
+	equal([pages.map(page => page.series?.number ?? "places"), next.number], [[2, "places", 1], 3]);
+	equal(entriesOf({ editions: { ...editions, on: false }, holdings: holdings([101]) }).size, 0);
+	const swap = (has, lacks) => (found => found ? [found.give.id, found.get.id] : "none")(bestSwap(entries, { has, lacks }));
+	equal(swap([202, 102], [101, 201]), [201, 102]); // the most spares, for a pin that has left the packs
+	equal(swap([202, 110], [201, 210]), [210, 110]);
+	equal(swap([202, 110], [201]), [201, 202]);
+	equal(swap([202], [210]), "none");
+	equal(swap([101], [201]), "none"); // the response is out of date
+});
+
+modelTest("lost responses, news and a restore", async () => {
+	const { app, store } = a, trading = new Trading(app, store), { signal } = new AbortController(), asked = [];
+	const update = (epoch, ...held) => store.update(() => store.set({ editions, holdings: holdings(...held), position: { seq: "1", epoch } }));
+	const trade = (id, number) => ({ id, sender: "w", copy: { edition: 201, number } }), news = () => trading.news.map(({ id }) => id);
+	async function loseResponse() {
+		const closed = new AbortController();
+		app.call = async (_, { pack }) => { throw (asked.push(pack), new Refused({ code: "unavailable" })); };
+		await trading.openPack({ signal: closed.signal, failed: () => closed.abort() }).catch(() => {});
+	}
+	trading.run(signal);
+	await update(1, [201], { trades: [trade("5", 1)] });
+	equal(news(), []);
+
+	await loseResponse();
+	await update(1, [201, 201, 202, 202], { packs: 0, nextPack: 2, trades: [trade("5", 1), trade("6", 2)] });
+	equal([trading.packs, news()], [1, ["6"]]);
+	app.call = async (_, { pack }) => (asked.push(pack), { copies: [{ edition: 201 }, { edition: 202 }, { edition: 202 }] });
+	equal([(await trading.openPack({ signal })).copies.map(copy => copy.isNew), asked, trading.packs], [[false, true, false], [1, 1], 0]);
+
+	trading.dismiss(trading.news);
+	await loseResponse();
+	trading.spares.set("", []);
+	await update(2, [], { packs: 0, nextPack: 3, trades: [trade("5", 1)] });
+	equal([trading.packs, trading.spares.size], [0, 0]);
+	await update(2, [], { trades: [trade("5", 1), trade("6", 2)] });
+	equal(news(), ["6"]);
+
+	let attempts = 0;
+	app.call = async () => { if (attempts++) return { edition: 9, number: 4, again: true }; throw new Refused({ code: "unavailable" }); };
+	await editSigns(() => [{ code: "first" }, { code: "second" }]);
+	const signs = new Signs({ app, store, trading, signal });
+	signs.run();
+	await until(() => signs.outcomes.length === 2);
+	equal([signs.outcomes.map(outcome => outcome.again), await editSigns(all => all)], [[false, true], []]);
+});
