@@ -2,9 +2,12 @@
 
 import { editSigns } from "../companion/model/address.js";
 import { albumPages, bestSwap, entriesOf } from "../companion/model/editions.js";
+import { loadLook, saveLook } from "../companion/model/look.js";
 import { Signs } from "../companion/model/signs.js";
 import { Trading } from "../companion/model/trading.js";
 import { Refused } from "../lib/api.js";
+import { showBrand } from "../lib/brand.js";
+import { pictureIn } from "../lib/enamel-picture.js";
 import { equal, test } from "./harness.js";
 import { a, modelTest } from "./model.js";
 import { until } from "./tab.js";
@@ -25,6 +28,13 @@ test("the album and the best swap", () => {
 	equal(swap([202, 110], [201]), [201, 202]);
 	equal(swap([202], [210]), "none");
 	equal(swap([101], [201]), "none"); // the response is out of date
+});
+
+test("a keepsake has the uploaded pictures of owned pins", async () => {
+	await saveLook({ name: "Event", collectibles: [], editions: { 1: "/web/icon-192.png", 2: "/web/icon-180.png" } }, [], [1]);
+	showBrand((await loadLook()).look);
+	const [owned, missing] = await Promise.all([1, 2].map(edition => pictureIn({ edition }, 64)));
+	equal([owned.src.startsWith("blob:"), owned.width, !!missing], [true, 192, false]);
 });
 
 modelTest("lost responses, news and a restore", async () => {
