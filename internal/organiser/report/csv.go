@@ -7,20 +7,26 @@ import (
 	"pinfold/internal/input/table"
 )
 
+type csvTable struct {
+	name   string
+	header []string
+	rows   [][]string
+}
+
 // csvFiles returns the tables behind the page. A table without rows still has its header.
 func (r *Report) csvFiles() ([]File, error) {
-	var files []File
-	for _, t := range []struct {
-		name   string
-		header []string
-		rows   [][]string
-	}{
+	tables := []csvTable{
 		{"report-totals.csv", []string{"figure", "value"}, r.totalRows()},
 		{"report-days.csv", []string{"date", "friendships_formed", "steps", "walkers", "step_goals_reached"}, r.dayRows()},
 		{"report-hours.csv", []string{"date", "hour", "utc_offset", "friendships_formed"}, r.hourRows()},
 		{"report-friends.csv", []string{"current_friends", "people"}, r.friendRows()},
 		{"report-people.csv", []string{"name", "organisation", "current_friends", "medal"}, r.peopleRows()},
-	} {
+	}
+	if r.Totals.HasPlaceVisits() {
+		tables = append(tables, r.placeTable())
+	}
+	var files []File
+	for _, t := range tables {
 		content, err := encodeCSV(t.header, t.rows)
 		if err != nil {
 			return nil, err

@@ -21,6 +21,7 @@ type Fold struct {
 	halves  []halfTimes           // indexed by sequence
 	formed  map[fact.Slot]uint64  // friendships by the time of their tap
 	steps   map[fact.Day]Day
+	trading trading
 }
 
 type wearer struct {
@@ -46,6 +47,7 @@ func NewFold(last fact.Seq) *Fold {
 	return &Fold{
 		wearers: map[fact.WearerID]*wearer{}, pins: map[fact.PinID]*wearer{}, medals: map[awardID]heldMedal{},
 		halves: make([]halfTimes, last+1), formed: map[fact.Slot]uint64{}, steps: map[fact.Day]Day{},
+		trading: trading{visitDays: map[fact.Seq]fact.Day{}, visited: map[fact.EditionID]Place{}},
 	}
 }
 
@@ -84,6 +86,8 @@ func (f *Fold) Step(e fact.Entry) {
 		f.award(awardID{e.Derivation.Cause, e.Derivation.Index}, x)
 	case fact.AwardRevoked:
 		f.revoke(awardID{x.Cause, x.Index})
+	default:
+		f.trading.step(e)
 	}
 }
 
@@ -194,6 +198,7 @@ func (f *Fold) Report(now fact.UnixMilli, names NameFunc) (*Report, error) {
 		return cmp.Or(cmp.Compare(b.Friends, a.Friends), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Organisation, b.Organisation), cmp.Compare(b.Medal, a.Medal))
 	})
 	r.Totals = totals.Build()
+	f.trading.addTo(r)
 	return r, nil
 }
 

@@ -3,7 +3,6 @@ package report
 import (
 	"cmp"
 	_ "embed"
-	"encoding/base64"
 	"html/template"
 	"io"
 	"slices"
@@ -31,6 +30,8 @@ var (
 	pageSource string
 	//go:embed page.css
 	pageStyle string
+	//go:embed places.css
+	placesStyle string
 
 	pageTemplate = template.Must(template.New("page").Parse(pageSource))
 )
@@ -47,7 +48,12 @@ func (r *Report) writePage(out io.Writer, look brand.Look, language Language) er
 	return pageTemplate.Execute(out, page{r, newWords(language), look})
 }
 
-func (page) Style() template.CSS { return template.CSS(pageStyle) }
+func (p page) Style() template.CSS {
+	if len(p.Places) == 0 {
+		return template.CSS(pageStyle)
+	}
+	return template.CSS(pageStyle + placesStyle)
+}
 
 func (p page) Logo() template.URL { return template.URL(p.Look.LogoURI()) }
 
@@ -200,9 +206,7 @@ type medalCount struct {
 	Threshold string
 }
 
-func (m medalCount) Picture() template.URL {
-	return template.URL("data:image/svg+xml;base64," + base64.StdEncoding.EncodeToString(enamel.MedalSVG(m.Medal.String())))
-}
+func (m medalCount) Picture() template.URL { return svgURL(enamel.MedalSVG(m.Medal.String())) }
 
 func (p page) Medals() []medalCount {
 	counts := map[fact.Medal]uint64{

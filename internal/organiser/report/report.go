@@ -24,6 +24,7 @@ type Report struct {
 	Days    []Day    // the days that have a friendship or steps, in order
 	Friends []uint64 // Friends[n] is the number of wearers with n current friends; the last element is never 0
 	People  []Person // the wearers who may be named, most friends first
+	Places  []Place  // in the organiser's order
 }
 
 // Day is a calendar day in the time zone of the Games.
@@ -55,7 +56,7 @@ type File struct {
 	Content []byte
 }
 
-// Files renders the page, followed by the CSV files. The set of names is the same for every report.
+// Files renders the page, followed by the CSV files. The set of names depends only on whether trading was ever turned on.
 func (r *Report) Files(look brand.Look, language Language) ([]File, error) {
 	var page bytes.Buffer
 	if err := r.writePage(&page, look, language); err != nil {
@@ -71,13 +72,13 @@ type Figure struct {
 	Value uint64
 }
 
-// Figures lists all totals, including those that are 0.
+// Figures lists all totals, including those that are 0. It omits the totals of trading if they are absent.
 func Figures(totals *gatewayv1.ReportTotals) []Figure {
 	message := totals.ProtoReflect()
 	fields := message.Descriptor().Fields()
 	var list []Figure
 	for i := range fields.Len() {
-		if field := fields.Get(i); field.Kind() == protoreflect.Uint64Kind {
+		if field := fields.Get(i); field.Kind() == protoreflect.Uint64Kind && (!field.HasPresence() || message.Has(field)) {
 			list = append(list, Figure{string(field.Name()), message.Get(field).Uint()})
 		}
 	}

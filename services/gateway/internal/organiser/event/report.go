@@ -50,6 +50,9 @@ func (h *Handler) BuildReport(req *gatewayv1.BuildReportRequest, out stream) err
 	if err := h.addSteps(ctx, head.Last, fold); err != nil {
 		return err
 	}
+	if err := h.addTrading(ctx, fold); err != nil {
+		return err
+	}
 	r, err := h.finish(fold, req.GetWithoutNames())
 	if err != nil {
 		return rpcerr.FromVault(err)
