@@ -27,6 +27,27 @@ test("the stage shows only a burst's latest meetings, and drops a withdrawn name
 	equal(seen, ["Pins swapped! P1 P999", "Pins swapped! P1 P1000", "Pins swapped! P1 Someone", "Gold medal! P1", "New friendships: 500"]);
 }, "/check?lang=en");
 
+test("the stage spaces out a burst of finds, and drops a withdrawn finder or edition", () => {
+	const element = document.createElement("div"), graph = new Graph(), stage = new Stage(element), start = performance.now();
+	let rare = { edition: 110, name: "", design: { motif: "lion" }, limit: 400, left: 7 };
+	const shown = () => Array.from(element.querySelectorAll(".find :is(.title, bdi, .note)"), e => e.textContent).filter(Boolean).join(", ");
+	const at = seconds => (stage.run(start + 1000 * seconds), shown());
+	for (let number = 1; number <= 200; number++) graph.put({ number, name: "P" + number, design: {} });
+	stage.begin(graph);
+	for (let number = 1; number <= 200; number++) for (const finder of [number, 0]) stage.find(() => rare, finder);
+	equal([at(10), at(24)], ["Rare find!, P198, Lion, 7 of 400 left", ""]);
+	equal(at(25), "Rare find!, P199, Lion, 7 of 400 left");
+	graph.leave([199]), stage.refresh();
+	equal(shown(), "");
+	graph.put({ number: 200, name: "P200" }); // the narrower consent
+	equal([at(40), at(41), at(60)], ["", "Rare find!, Lion, 7 of 400 left", ""]);
+	rare.left = 0;
+	stage.find(() => rare, 0);
+	equal(at(80), "Rare find!, Lion, None left");
+	rare = undefined, stage.refresh();
+	equal(shown(), "");
+}, "/check?lang=en");
+
 /** Lays out ten teams of sixty, who mostly meet their own team. Then one more person comes. */
 function settle() {
 	const teams = 10, each = 60, people = teams * each, graph = new Graph(), layout = new Layout(graph), { hypot } = Math;

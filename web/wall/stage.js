@@ -1,15 +1,16 @@
-/** Shows one scene at a time: two pins swapping, or a medal. stage.css animates it. */
+/** Shows one scene at a time: two pins swapping, a medal or a rare find. stage.css animates it. */
 
 import { make } from "../lib/dom.js";
 import words from "../words/wall.js";
 import { Graph } from "./graph.js";
 import { clock } from "./panel.js";
 import { MEDALS, PinSlot, medalRank, pinOf, starPin } from "./pins.js";
+import { describe } from "./rare.js";
 
 /**
  * A scene refers to people by number, so that a withdrawn name or pin also leaves the scenes that are waiting or being shown.
  * @typedef {{ pin: import("../lib/enamel.js").Pin, name?: string, detail?: string }} Actor
- * @typedef {{ kind: string, title: string, note?: string, actors: Actor[] }} Content
+ * @typedef {{ kind: string, title: string, note?: string, actors: Actor[], badge?: Actor["pin"] }} Content
  * @typedef {() => Content | undefined} Scene returns undefined once it may no longer be shown
  */
 
@@ -17,6 +18,8 @@ import { MEDALS, PinSlot, medalRank, pinOf, starPin } from "./pins.js";
 const shortMs = 3600, longMs = 8000;
 /** In a rush, only the latest meetings and the latest medals wait, this many of each. */
 const maxWaiting = 3;
+/** The shortest time from one rare find to the next, in ms, so that a rush of finds leaves room for other news. */
+const findGapMs = 15_000;
 /** How many of the latest meetings are repeated while nothing happens. */
 const repeated = 200;
 const flags = 13, confetti = 22;
@@ -54,14 +57,14 @@ class SceneView {
 		make("div", { className: "actor" }, own.element, received.element, make("p", {}, name, detail))), this.#note);
 
 	/** @param {Content} content */
-	show({ kind, title, note = "", actors }) {
+	show({ kind, title, note = "", actors, badge }) {
 		this.element.className = `scene ${kind}`;
 		this.#title.textContent = title;
 		this.#note.textContent = note;
 		this.#actors.forEach(({ own, received, name, detail }, i) => {
 			const shown = actors.at(i);
 			own.show(shown?.pin);
-			received.show(shown && actors[1 - i]?.pin);
+			received.show(shown && (badge ?? actors[1 - i]?.pin));
 			name.textContent = shown?.name ?? "";
 			name.style.setProperty("--longest", String(Math.max(1, ...name.textContent.split(" ").map(word => word.length))));
 			detail.textContent = shown?.detail ?? "";
@@ -77,6 +80,11 @@ export class Stage {
 	#meetings = [];
 	/** @type {Scene[]} */
 	#medals = [];
+	/** The latest finds that wait. Only one of them is anonymous, and it comes last. @type {Scene[]} */
+	#namedFinds = [];
+	/** @type {Scene | undefined} */
+	#anonymousFind;
+	#nextFind = 0;
 	/** Anonymous meetings that have not been shown. */
 	#sparks = 0;
 	/** @type {Scene | undefined} */
@@ -96,7 +104,7 @@ export class Stage {
 
 	/** Starts over with another stream's numbers. @param {Graph} graph */
 	begin(graph) {
-		[this.#graph, this.#meetings, this.#medals] = [graph, [], []];
+		[this.#graph, this.#meetings, this.#medals, this.#namedFinds, this.#anonymousFind] = [graph, [], [], [], undefined];
 		this.#play(this.#fill(), true);
 	}
 
@@ -118,6 +126,21 @@ export class Stage {
 		this.#medals = [...this.#medals, scene].slice(-maxWaiting);
 	}
 
+	/** @param {() => import("./rare.js").RarePin | undefined} current the edition, while the wall lists it @param {number} number the finder's, or 0 */
+	find(current, number) {
+		/** @type {Scene} */
+		const scene = () => {
+			const rare = current(), finder = this.#graph.person(number);
+			if (!rare || number && !finder?.design) return undefined;
+			const { pin, name } = describe(rare), title = rare.place ? words.placeFind : words.rareFind;
+			const found = finder ? { pin, name: actor(finder).name, detail: name } : { pin, name };
+			const note = rare.left > 0 ? words.leftOf({ n: rare.left, all: rare.limit }) : words.gone;
+			return { kind: "award find", title, note, actors: [found], badge: finder && pinOf(finder) };
+		};
+		if (number) this.#namedFinds = [...this.#namedFinds, scene].slice(-maxWaiting);
+		else this.#anonymousFind = scene;
+	}
+
 	/** @param {number} many anonymous meetings */
 	spark(many) {
 		this.#sparks += many;
@@ -133,8 +156,14 @@ export class Stage {
 
 	/** Call it in each frame. @param {number} now */
 	run(now) {
-		const waiting = this.#meetings.length + this.#medals.length + this.#sparks > 0;
-		if (!this.#scene || now - this.#began >= (!waiting ? longMs : this.#filler ? 0 : shortMs)) this.#next();
+		const find = now >= this.#nextFind && (this.#namedFinds[0] ?? this.#anonymousFind);
+		const waiting = find || this.#meetings.length + this.#medals.length + this.#sparks > 0;
+		if (this.#scene && now - this.#began < (!waiting ? longMs : this.#filler ? 0 : shortMs)) return;
+		if (!find) return this.#next();
+		if (!this.#namedFinds.shift()) this.#anonymousFind = undefined;
+		if (!find()) return;
+		this.#nextFind = now + findGapMs;
+		this.#play(find, false);
 	}
 
 	/** @param {number} a @param {number} b @param {string} title @returns {Scene} */

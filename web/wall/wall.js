@@ -12,6 +12,7 @@ import { Layout } from "./layout.js";
 import { Panel, find } from "./panel.js";
 import { Picture } from "./picture.js";
 import { medalRank } from "./pins.js";
+import { RareShelf } from "./rare.js";
 import { Stage } from "./stage.js";
 
 /**
@@ -20,7 +21,7 @@ import { Stage } from "./stage.js";
  * @typedef {{
  *	time: string, anew: boolean, people: Person[], gone: number[], friendships: Friendship[], ended: Friendship[], sparks: number,
  *	totals?: import("./panel.js").Totals | null, leaders: import("./panel.js").Place[], walkers?: { places: Change["leaders"] } | null,
- *	announcement?: { text: string } | null,
+ *	announcement?: { text: string } | null, rare?: import("./rare.js").RareChange | null,
  * }} Change a WatchWallResponse, as JSON has it
  */
 
@@ -51,6 +52,7 @@ class Wall {
 	#panel = new Panel(() => this.#pick());
 	#stage = new Stage(find("#stage"));
 	#album = new Album(find("#album ul"), find("#album h2"));
+	#rare = new RareShelf(find("#rare"));
 	/** @type {Change["totals"]} */
 	#totals;
 	/** @type {Change["leaders"]} */
@@ -132,8 +134,15 @@ class Wall {
 			this.#stage.spark(change.sparks);
 		}
 		if (this.#coming) {
-			if (change.totals) this.#begin(this.#coming); // they come last
+			if (!change.totals) return; // they come last
+			this.#rare.take(change.rare ?? { anew: true, pins: [], finds: [] });
+			this.#begin(this.#coming);
 			return;
+		}
+		if (change.rare) {
+			this.#rare.take(change.rare);
+			for (const { edition, number } of change.rare.finds) this.#stage.find(() => this.#rare.pins.get(edition), number);
+			this.#stage.refresh();
 		}
 		if (met.length + change.ended.length + change.people.length + change.gone.length === 0) return;
 		this.#layout.stir(met.length > 0 ? MEET : MEET / 2);
@@ -213,6 +222,7 @@ class Wall {
 		picture.draw(now, furthest, held);
 		this.#stage.run(now);
 		this.#album.run(now);
+		this.#rare.run(now);
 		if (now > this.#ends) this.#portray();
 		if (now - this.#written > (this.#unwritten ? WRITE : CLOCK) && this.#time > 0) {
 			this.#written = now;

@@ -21,6 +21,7 @@ type Change struct {
 	Totals      *Totals  // nil = as before
 	Leaders     []Leader // none = as before; one of rank 0 = there are none any more
 	Walkers     *Walkers // nil = as before
+	Rare        Rare
 }
 
 // Person is somebody on the wall.
@@ -130,7 +131,7 @@ func between(a, b *wearer) [2]uint32 { return [2]uint32{min(a.place, b.place), m
 // Next returns what has changed since it was asked last, and whether anything has.
 func (w *Wall) Next() (c Change, news bool) {
 	w.seat()
-	c.Time, c.Gone, c.Sparks = w.now, w.gone, w.spark()
+	c.Time, c.Gone, c.Sparks, c.Rare = w.now, w.gone, w.spark(), w.nextRare()
 	for x := range w.touched {
 		if p := x.person(); x.place != 0 && (x.told == nil || *x.told != p) {
 			x.told = &p
@@ -158,7 +159,8 @@ func (w *Wall) Next() (c Change, news bool) {
 	next.summed, next.leading, next.walking = w.summed, w.leading, w.walking
 	w.changes = next
 	c.sort()
-	return c, len(c.People)+len(c.Gone)+len(c.Friendships)+len(c.Ended)+c.Sparks+len(c.Leaders) > 0 || c.Totals != nil || c.Walkers != nil
+	return c, len(c.People)+len(c.Gone)+len(c.Friendships)+len(c.Ended)+c.Sparks+len(c.Leaders) > 0 || c.Totals != nil || c.Walkers != nil ||
+		!c.Rare.isEmpty()
 }
 
 // Merge returns changes that follow each other as one: nothing of what was taken back meanwhile is in it.
@@ -184,6 +186,7 @@ func Merge(all ...Change) Change {
 		}
 		c.Time = next.Time
 		c.Sparks += next.Sparks
+		c.Rare.merge(next.Rare)
 		c.Totals, c.Walkers = cmp.Or(next.Totals, c.Totals), cmp.Or(next.Walkers, c.Walkers)
 		if next.Leaders != nil {
 			c.Leaders = next.Leaders
@@ -198,7 +201,7 @@ func Merge(all ...Change) Change {
 // Whole returns all that the last Next knew of, if nothing was folded since.
 func (w *Wall) Whole() Change {
 	totals := w.summed
-	c := Change{Time: w.now, Whole: true, Totals: &totals, Leaders: w.leading}
+	c := Change{Time: w.now, Whole: true, Totals: &totals, Leaders: w.leading, Rare: Rare{Anew: len(w.rare.told) > 0, Pins: w.rare.told}}
 	if w.walking != (Walkers{}) {
 		c.Walkers = new(w.walking)
 	}

@@ -45,6 +45,7 @@ func (v *Viewing) Messages(c Change) iter.Seq[*gatewayv1.WatchWallResponse] {
 			}
 			if len(people)+len(friendships) == 0 {
 				b.Totals, b.Leaders, b.Walkers = totals(c.Totals), v.leaders(c.Leaders), v.walkers(c.Walkers)
+				b.Rare = v.rare(c.Rare)
 			}
 			if !yield(b.Build()) {
 				return

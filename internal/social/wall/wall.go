@@ -16,6 +16,9 @@
 //  6. An enamel pin shows its background only once rule 3 lets the wall count that award.
 //  7. The wall has no totals by team. The page adds up the friend counts of the people whose [Card] has a team, so the standings reveal
 //     nothing about anyone else.
+//  8. A rare pin from a pack names its finder if their [Card] has a design, with the same delay as a medal. Any other find is anonymous and
+//     delayed like an anonymous tap. That includes every place pin, which would reveal where its finder is. The copies left fall only when
+//     a find is due, and no find has its copy's number, which would reveal the delayed ones.
 package wall
 
 import (
@@ -67,6 +70,7 @@ type Wall struct {
 	crowded  bool               // somebody may wait for a place
 	totals   Totals
 	walked   []Walked
+	rare     rarities
 
 	late   []lateFact       // in the order of the log
 	about  map[couple]int   // how many of them are about the two, or about one, who is then both
@@ -113,6 +117,7 @@ type award struct {
 func New(random *rand.Rand) *Wall {
 	return &Wall{
 		random: random, wearers: map[fact.WearerID]*wearer{}, standing: map[uint32]*wearer{}, about: map[couple]int{}, changes: newChanges(),
+		rare: rarities{issued: map[fact.EditionID]uint32{}},
 	}
 }
 
@@ -124,6 +129,9 @@ func (w *Wall) Pass(now fact.UnixMilli) {
 		}
 		for i := range w.sparks {
 			w.sparks[i] -= back
+		}
+		for i := range w.rare.delayed {
+			w.rare.delayed[i].due -= back
 		}
 	}
 	w.now = now
@@ -168,13 +176,16 @@ func (w *Wall) Step(e fact.Entry) {
 		x.chosen = f.Background
 		w.touched[x] = true
 		return
+	case fact.CopyIssued:
+		w.issue(f)
+		return
 	case fact.FriendshipFormed:
 		a, b := w.at(f.Lo), w.at(f.Hi)
 		if !w.befriend(a, b, e.Stored) {
 			return
 		}
 		if a.place == 0 || b.place == 0 {
-			w.sparks = append(w.sparks, w.now.Add(soonest+time.Duration(w.random.Int64N(int64(latest-soonest-time.Second)))))
+			w.sparks = append(w.sparks, w.sparkTime())
 		}
 	case fact.FriendshipEnded:
 		if !w.part(w.at(f.Lo), w.at(f.Hi)) {
@@ -187,6 +198,11 @@ func (w *Wall) Step(e fact.Entry) {
 		return
 	}
 	w.count(e)
+}
+
+// sparkTime returns a random time at which to show something anonymous that happens now.
+func (w *Wall) sparkTime() fact.UnixMilli {
+	return w.now.Add(soonest + time.Duration(w.random.Int64N(int64(latest-soonest-time.Second))))
 }
 
 func (w *Wall) at(id fact.WearerID) *wearer {
