@@ -15,7 +15,16 @@ import (
 // state includes only the tap requests that were made with one of this attendee's QR links.
 //
 // Unlike [Session.Updates], it reconnects after a transient error without reporting it. Any error that it yields ends the sequence.
-func (a *Attendee) Updates(ctx context.Context) iter.Seq2[State, error] {
+func (a *Attendee) Updates(ctx context.Context) iter.Seq2[State, error] { return a.updates(ctx) }
+
+// UpdatesWithTrading is like [Attendee.Updates], but also fills State.Editions and State.Holdings. Both stay nil at a gateway from before
+// trading.
+func (a *Attendee) UpdatesWithTrading(ctx context.Context) iter.Seq2[State, error] {
+	return a.updates(ctx, TopicFace, TopicAwards, TopicDays, TopicFriends, TopicRequests, TopicCard, TopicDesign, TopicAccount, TopicGames,
+		TopicBrand, TopicEditions, TopicHoldings)
+}
+
+func (a *Attendee) updates(ctx context.Context, topics ...Topic) iter.Seq2[State, error] {
 	return func(yield func(State, error) bool) {
 		var received, shown State
 		for failures := 0; ; {
@@ -23,7 +32,7 @@ func (a *Attendee) Updates(ctx context.Context) iter.Seq2[State, error] {
 			var err error
 			var firstUpdate time.Time
 			before := received
-			for received, err = range session.Updates(ctx, received) {
+			for received, err = range session.Updates(ctx, received, topics...) {
 				if err != nil {
 					break
 				}

@@ -22,7 +22,8 @@
 // call.
 //
 // A failed call returns an [*Error]. [ReasonOf] returns the error's reason code, which this documentation writes in upper case, such as
-// STALE. [Passes] reports whether an error is transient, and [Persist] retries a call after such errors.
+// STALE. [Passes] reports whether an error is transient, and [Persist] retries a call after such errors. [TradeRefusalOf] returns
+// why a trading command was refused.
 //
 // # Reading your own writes
 //

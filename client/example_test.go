@@ -123,3 +123,25 @@ func ExampleOperator_Register() {
 		log.Fatal(err)
 	}
 }
+
+// This example opens a pack, and offers its first pin as a gift to a friend.
+func ExampleAttendee_OpenPack() {
+	var attendee *client.Attendee // from client.Join
+	var friend client.WearerID
+	ctx := context.Background()
+
+	holdings, err := attendee.Holdings(ctx)
+	if err != nil {
+		log.Fatal(err)
+	}
+	pins, err := attendee.OpenPack(ctx, holdings.GetNextPack())
+	if refusal := client.TradeRefusalOf(err); refusal != 0 {
+		fmt.Println("No pack now:", refusal)
+		return
+	} else if err != nil {
+		log.Fatal(err)
+	}
+	if _, err := attendee.MakeOffer(ctx, friend, pins[0], 0); err != nil {
+		log.Fatal(err)
+	}
+}

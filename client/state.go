@@ -31,6 +31,13 @@ const (
 	TopicBrand    Topic = "brand"
 )
 
+// These topics carry trading pins. [Session.Updates] subscribes to them only if they are named. A gateway from before trading never sends
+// them.
+const (
+	TopicEditions Topic = "editions"
+	TopicHoldings Topic = "holdings"
+)
+
 // State is a snapshot of a wearer's data from [Session.Updates]. The field for a [Topic] is nil until that topic first arrives. Do not
 // modify a State, because consecutive snapshots share their unchanged parts.
 type State struct {
@@ -41,6 +48,10 @@ type State struct {
 	Design  *gatewayv1.MyDesign          // design of the wearer's enamel pin
 	Account *gatewayv1.AccountState      // state of the wearer's account
 	Games   *gatewayv1.GetGamesResponse  // id and schedule of the Games
+	// Editions holds the event's series and places of trading pins, without the counts of issued copies.
+	Editions *gatewayv1.Editions
+	// Holdings holds the wearer's packs, trading pins and open offers.
+	Holdings *rewardsv1.Holdings
 	// Friends holds the wearer's friends, keyed by wearer id.
 	Friends map[string]*tapv1.Friend
 	// Requests holds the pending tap requests, keyed by the sender's wearer id. Anyone can forge a request. Show a request only if its
@@ -71,6 +82,7 @@ func (s State) with(u *gatewayv1.Update) State {
 		Face: cmp.Or(u.GetFace(), s.Face), Awards: cmp.Or(u.GetAwards(), s.Awards), Days: cmp.Or(u.GetDays(), s.Days),
 		Card: cmp.Or(u.GetCard(), s.Card), Account: cmp.Or(u.GetAccount(), s.Account), Games: cmp.Or(u.GetGames(), s.Games),
 		Design: cmp.Or(u.GetDesign(), s.Design), Friends: s.Friends, Requests: s.Requests,
+		Editions: cmp.Or(u.GetEditions(), s.Editions), Holdings: cmp.Or(u.GetHoldings(), s.Holdings),
 		Versions: map[string]string{}, Seq: u.GetSeq(), Epoch: u.GetEpoch(),
 	}
 	maps.Copy(next.Versions, s.Versions)

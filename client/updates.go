@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"iter"
+	"slices"
 	"time"
 
 	"google.golang.org/grpc"
@@ -12,7 +13,7 @@ import (
 )
 
 // Updates yields the wearer's current state, and then the new state after each change, until the caller stops or ctx is done. It subscribes
-// to the given topics, or to all topics if none are given.
+// to the given topics, or to all except [TopicEditions] and [TopicHoldings] if none are given.
 //
 // The "from" argument lets an app resume without downloading everything again. Pass an earlier state of this session, and the gateway sends
 // only the topics that have changed since. Pass the zero State to receive everything.
@@ -37,6 +38,16 @@ type subscription struct {
 	badgeRequests bool
 }
 
+// withoutTrading returns the subscription for a gateway that rejects the trading topics, and whether it differs.
+func (to subscription) withoutTrading() (subscription, bool) {
+	others := slices.DeleteFunc(slices.Clone(to.topics), func(t Topic) bool { return t == TopicEditions || t == TopicHoldings })
+	differs := len(others) < len(to.topics)
+	if to.topics = others; len(others) == 0 {
+		to.topics = []Topic{TopicBrand} // it has no data, whereas an empty list would select the default topics
+	}
+	return to, differs
+}
+
 func (s *Session) updates(ctx context.Context, from State, to subscription) iter.Seq2[State, error] {
 	return func(yield func(State, error) bool) {
 		state := from
@@ -44,6 +55,9 @@ func (s *Session) updates(ctx context.Context, from State, to subscription) iter
 		for failures, again := 0, false; ; again = true {
 			began := time.Now()
 			err := s.streamUpdates(ctx, &state, to, again, yield)
+			if older, differs := to.withoutTrading(); differs && ReasonOf(err) == gatewayv1.Reason_REASON_MALFORMED {
+				err = s.streamUpdates(ctx, &state, older, again, yield)
+			}
 			if noToken(err) && time.Since(renewed) > callTimeout { // a second refusal so soon is not an expiry
 				renewed = time.Now()
 				continue
