@@ -91,6 +91,9 @@ type Config struct {
 	Mail mailing.Flags
 	// Jobs, if not nil, tracks other background jobs of the process. The gateway adds its own, and tells organisers which keep failing.
 	Jobs *job.Monitor
+	// Trading, if not 0, is the expected number of attendees. A log that this gateway creates then starts with the default series of trading
+	// pins for so many. It never changes an existing log.
+	Trading uint32
 }
 
 // Sessions configures how the gateway authenticates clients and accesses the vault.
@@ -152,7 +155,7 @@ const MaxUpload = ingest.MaxUpload
 func (c Config) bootstrapOptions() bootstrap.Options {
 	return bootstrap.Options{
 		Games: c.Games, Now: c.Now, Logger: c.Logger, NATS: c.NATS, Replicas: c.Replicas, MaxBytes: c.MaxBytes, Format: c.LogFormat,
-		Rules: c.Rules, DefaultQRTaps: c.DefaultQRTaps, AnyQRTaps: c.AnyQRTaps, OtherRules: c.OtherRules,
+		Rules: c.Rules, DefaultQRTaps: c.DefaultQRTaps, AnyQRTaps: c.AnyQRTaps, OtherRules: c.OtherRules, Trading: c.Trading,
 		Begin: c.Notary.Begin, Join: c.Notary.Join, Tree: c.Notary.Tree, Every: c.Notary.Every,
 		UniqueOrigin: len(c.Witnesses) > 0,
 	}

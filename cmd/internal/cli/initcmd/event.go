@@ -24,6 +24,7 @@ type event struct {
 	Size            int
 	Address         address
 	Backup, KeyCopy string
+	Trading         bool
 }
 
 type medals struct{ Bronze, Silver, Gold int }
@@ -49,6 +50,12 @@ func (e event) FriendsPerCollectible() int { return e.Medals().Gold / (len(e.Col
 
 // GuestPins leaves room for walk-ins after every invited attendee has joined.
 func (e event) GuestPins() int { return min(max(2*e.Size, e.Size+100), maxSize) }
+
+// rareCopies returns the limit of each rare pin in the default series.
+func (e event) rareCopies() uint32 {
+	series := rules.DefaultSeries(1, uint32(e.Size), 0, 0)
+	return series[len(series)-1].Limit
+}
 
 // FirstDay returns "" if the dates have no limit.
 func (e event) FirstDay() string { return formatDay(e.Days.first) }

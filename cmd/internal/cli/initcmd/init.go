@@ -27,13 +27,15 @@ type Command struct {
 	Name     string `help:"Name of the event, as attendees see it. The default is the name of the directory." env:"-" placeholder:"TEXT"`
 	Dates    string `help:"Days on which taps count, such as '2027-06-01 to 2027-06-03' or '1-3 June 2027'. By default, there is no limit." env:"-" placeholder:"DAYS"`
 	TimeZone string `help:"Time zone of the venue, such as Europe/Lisbon, or a large city near it. The default is this machine's time zone." env:"-" placeholder:"ZONE"`
-	Size     string `help:"Expected number of attendees, which scales the medals. The default is 200." env:"-" placeholder:"N"`
+	Size     string `help:"Expected number of attendees, which scales the medals and the number of rare pins. The default is 200." env:"-" placeholder:"N"`
 	Address  string `help:"Address that attendees open, such as pins.example.org. Unless you pass --proxy, Pinfold obtains a certificate for it, and you accept the certificate authority's terms of service. The default, localhost, is for a trial on this machine." env:"-" placeholder:"HOST"`
 	Proxy    bool   `help:"A reverse proxy or tunnel on this machine serves HTTPS for --address." env:"-"`
 	Games    string `help:"ID of the Games. Use 1 to 32 lowercase letters, digits or hyphens. The default is derived from the name." env:"-" placeholder:"ID"`
 	Backup   string `help:"Make hourly backups in this directory, which should be on another disk." env:"-" type:"path" placeholder:"DIR"`
 	KeyCopy  string `help:"Keep a copy of the vault key in this directory. Without the key, a backup restores no contact cards or invitations." env:"-" type:"path" placeholder:"DIR"`
 	NoInput  bool   `help:"Ask no questions, even on a terminal." env:"-"`
+
+	NoTrading bool `help:"Leave trading pins off. An organiser can turn them on later from the board." env:"-"`
 }
 
 // Validate implements kong.Validatable. It refuses bad flags before the first question.
@@ -62,6 +64,7 @@ func (c *Command) Run(s *cmdutil.Env) error {
 		return err
 	}
 	e.ID, e.Backup, e.KeyCopy = cmp.Or(c.Games, deriveID(e.Name, filepath.Base(c.Dir))), c.Backup, c.KeyCopy
+	e.Trading = !c.NoTrading
 	if err := create(c.Dir, e); err != nil {
 		return err
 	}
@@ -113,6 +116,7 @@ func (c *Command) print(s *cmdutil.Env, e event) error {
 		return s.PrintJSON(map[string]any{
 			"dir": c.Dir, "games": e.ID, "name": e.Name, "first_day": e.FirstDay(), "last_day": e.LastDay(), "time_zone": e.Zone.String(),
 			"size": e.Size, "url": e.Address.URL(), "medals": map[string]int{"bronze": medals.Bronze, "silver": medals.Silver, "gold": medals.Gold},
+			"trading": e.Trading,
 		})
 	}
 	w := tabwriter.NewWriter(s.Stdout, 0, 0, 2, ' ', 0)
@@ -121,6 +125,11 @@ func (c *Command) print(s *cmdutil.Env, e event) error {
 	fmt.Fprintf(w, "dates\t%v\n", e.Days)
 	fmt.Fprintf(w, "time zone\t%v\n", e.Zone)
 	fmt.Fprintf(w, "medals\tbronze from %d friends, silver from %d, gold from %d\n", medals.Bronze, medals.Silver, medals.Gold)
+	if e.Trading {
+		fmt.Fprintf(w, "trading\ton, with each rare pin limited to %d\n", e.rareCopies())
+	} else {
+		fmt.Fprintln(w, "trading\toff")
+	}
 	fmt.Fprintf(w, "address\t%s\n", cmp.Or(e.Address.URL(), "localhost, on a port that pinfold up chooses"))
 	if err := w.Flush(); err != nil {
 		return err
@@ -133,6 +142,9 @@ func (c *Command) print(s *cmdutil.Env, e event) error {
 		fmt.Fprintf(s.Stderr, proxyAdvice, e.Address.PublicURL)
 	default:
 		fmt.Fprintf(s.Stderr, localAdvice, eventdir.SettingsFile)
+	}
+	if e.Trading && cmp.Or(c.Size, defaultSize) == defaultSize {
+		fmt.Fprintf(s.Stderr, sizeAdvice, e.Size, eventdir.SettingsFile)
 	}
 	if e.Days.first.After(today(time.Now().In(e.Zone))) {
 		fmt.Fprintf(s.Stderr, rehearsalAdvice, e.FirstDay())
@@ -153,6 +165,7 @@ Pass the "board" link that it prints on to the organiser, who does everything el
 	domainAdvice    = "Before you start, point the DNS name %s at this machine, and open ports 80 and 443 (docs/operations/tls.md).\n"
 	proxyAdvice     = "Have your proxy forward %s to http://127.0.0.1:7480 (docs/operations/proxy.md).\n"
 	localAdvice     = "Only this machine can open localhost. Set your real address in %s before you print invitations.\n"
+	sizeAdvice      = "If you expect more than %d attendees, raise PINFOLD_TRADING in %s now. A rare pin's limit cannot rise once a copy exists.\n"
 	rehearsalAdvice = "Taps count only from %s. To rehearse today, create a second event with: pinfold init rehearsal --no-input\n"
 )
 

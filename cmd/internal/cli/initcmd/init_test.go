@@ -92,3 +92,19 @@ func TestDomain(t *testing.T) {
 		}
 	}
 }
+
+func TestTrading(t *testing.T) {
+	for flag, want := range map[string]struct{ setting, summary string }{
+		"--size=600": {"600", "limited to 60"}, "--no-input": {"200", "limited to 20"}, "--no-trading": {"", "off"},
+	} {
+		dir := t.TempDir()
+		_, stdout, stderr := harness.Run(t, "init", dir, flag)
+		event, err := eventdir.Open(dir)
+		if err != nil || event.Settings["PINFOLD_TRADING"] != want.setting || !strings.Contains(stdout, want.summary+"\n") {
+			t.Errorf("%s: got %+v, %v and %s, want %+v", flag, event, err, stdout, want)
+		}
+		if advised := strings.Contains(stderr, "raise PINFOLD_TRADING"); advised != (flag == "--no-input") {
+			t.Errorf("%s: got %s, want advice only for the default size", flag, stderr)
+		}
+	}
+}

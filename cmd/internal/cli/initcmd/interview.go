@@ -15,6 +15,8 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 )
 
+const defaultSize = "200"
+
 // question is one fact about the event, which comes from a flag, an answer or a default.
 type question struct {
 	flag     string
@@ -41,7 +43,7 @@ func (c *Command) questions(e *event, now time.Time) []question {
 			e.Zone, err = parseZone(s)
 			return err
 		}},
-		{"size", "Number of attendees", "200", &c.Size, func(s string) (err error) {
+		{"size", "Number of attendees", defaultSize, &c.Size, func(s string) (err error) {
 			e.Size, err = parseSize(s)
 			return err
 		}},

@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -31,6 +32,8 @@ type GatewayFlags struct {
 	PinBurst  Burst             `help:"Number of signed statements that each pin may send in one burst." default:"${pin_burst}"`
 
 	LogFormat cmdutil.LogFormat `help:"Storage format of a new event log: 2 or 3. Format 3 is faster, but older versions of Pinfold cannot read it. The default is 3, or 2 for 'pinfold gateway'. This flag never changes an existing log. See docs/reference/formats/log.md." placeholder:"2|3"`
+
+	Trading Trading `help:"Turn on trading pins in a new log, for this expected number of attendees. Each rare pin gets one copy per ten attendees. Older versions of Pinfold cannot read such a log. The default is off. This flag never changes an existing log: use the board instead." placeholder:"ATTENDEES|off"`
 
 	Branding string `help:"Directory with the event's logo, accent colour and a picture for each background. Changes take effect without a restart. See docs/guides/branding.md." placeholder:"DIR"`
 
@@ -118,6 +121,22 @@ func (n pinCount) Validate() error {
 	return nil
 }
 
+// Trading is the expected number of attendees, "off", or empty for the command's default.
+type Trading string
+
+// Validate implements kong.Validatable. It rejects 1, which is probably meant as "on" and would leave one copy of each rare pin.
+func (t Trading) Validate() error {
+	if n := t.attendees(); (n < 2 || n > 1_000_000) && t != "" && t != "0" && t != "off" {
+		return fmt.Errorf("%.80q: want the expected number of attendees, from 2 to 1000000, or off", string(t))
+	}
+	return nil
+}
+
+func (t Trading) attendees() uint32 {
+	n, _ := strconv.ParseUint(typed.Integer(string(t)), 10, 32) // 0 if it is no number
+	return uint32(n)
+}
+
 // venues are networks.
 type venues []netip.Prefix
 
@@ -173,7 +192,7 @@ func (f GatewayFlags) config(base serve.Config, store StoreFlags, secrets string
 	base.PublicURL, base.Origins = f.PublicURL, f.WebOrigin
 	base.Connections = f.connections(base.Logger)
 	return gateway.Config{
-		Config: base, Replicas: 1, LogFormat: f.LogFormat.Format(),
+		Config: base, Replicas: 1, LogFormat: f.LogFormat.Format(), Trading: f.Trading.attendees(),
 		Rules: inForce, AnyQRTaps: inForce != nil && cmdutil.IsDefaultRules(string(f.Rules), *inForce), ZoneName: cmdutil.ZoneName(string(f.Rules)),
 		Limits: gateway.Limits{
 			Tolerance: time.Duration(f.Tolerance), Rate: float64(f.PinRate), Burst: int(f.PinBurst),

@@ -38,3 +38,16 @@ func TestLoopbackProxyIsTrusted(t *testing.T) {
 		}
 	}
 }
+
+func TestTradingFlag(t *testing.T) {
+	for text, want := range map[Trading]uint32{"": 0, "0": 0, "off": 0, "2": 2, "0600": 600, "1,200": 1200} {
+		if err := text.Validate(); err != nil || text.attendees() != want {
+			t.Errorf("%q: got %d, %v, want %d", text, text.attendees(), err, want)
+		}
+	}
+	for _, text := range []Trading{"1", "on", "true", "-5", "1000001", "99999999999"} {
+		if err := text.Validate(); err == nil {
+			t.Errorf("%q: got no error", text)
+		}
+	}
+}

@@ -33,6 +33,7 @@ type Options struct {
 	DefaultQRTaps bool        // enable QR taps in a new log that uses the default rules
 	AnyQRTaps     bool        // ignore the QR taps setting when comparing Rules with the log
 	OtherRules    func()      // if not nil, CheckRules calls it instead of refusing Rules
+	Trading       uint32      // expected attendees, for the default editions of a new log; 0 = no trading
 
 	Begin bool     // allow creating the log and a checkpoint key
 	Join  bool     // allow creating a checkpoint key for an existing log
@@ -118,6 +119,7 @@ func OpenLog(ctx context.Context, c Options, keys *Keys) (log *eventlog.JetStrea
 			switch next {
 			case goOn:
 				noteOtherFormat(c, log)
+				noteNoTrading(ctx, c, log)
 				return nil
 			case makeKey:
 				err = keys.makeKey()
@@ -138,6 +140,21 @@ func noteOtherFormat(c Options, log *eventlog.JetStream) {
 	if c.Format != 0 && c.Format != log.Format() {
 		c.Logger.Info("the existing log keeps its format: to convert it, back it up and run pinfold restore with --log-format",
 			"format", int(log.Format()), "requested", int(c.Format))
+	}
+}
+
+// editionsSeq is the sequence of the editions in a log that began with trading on.
+const editionsSeq = 3
+
+// noteNoTrading logs how to turn trading on if Options.Trading came too late for the log.
+func noteNoTrading(ctx context.Context, c Options, log eventlog.Log) {
+	if c.Trading == 0 {
+		return
+	}
+	m, _, err := log.At(ctx, editionsSeq)
+	e, _ := m.Decode() // a missing fact is no adoption either
+	if _, adopted := e.Fact.(fact.EditionsAdopted); err == nil && !adopted {
+		c.Logger.Info("--trading does not change an existing log: an organiser can turn trading on from the board")
 	}
 }
 
@@ -212,12 +229,16 @@ func makeTheLog(ctx context.Context, c Options) error {
 }
 
 // genesis returns once the log has begun, with one batch, the rules and the time; of several gateways that write it, the
-// log takes the first.
+// log takes the first. The batch includes any editions, so neither a crash nor a later start can separate them from the rules.
 func genesis(ctx context.Context, c Options, log eventlog.Log) error {
 	inForce := rules.Tokyo2020()
 	inForce.QRTaps = c.DefaultQRTaps
 	if c.Rules != nil {
 		inForce = *c.Rules
+	}
+	var editions []fact.Record
+	if c.Trading != 0 {
+		editions = []fact.Record{{Fact: fact.EditionsAdopted{Editions: rules.DefaultEditions(inForce, c.Trading)}}}
 	}
 	for failures := 0; ; failures++ {
 		head, err := log.Head(ctx)
@@ -225,7 +246,7 @@ func genesis(ctx context.Context, c Options, log eventlog.Log) error {
 			return err
 		}
 		_, err = commit.Append(ctx, log, eventlog.Batch{
-			Records: []fact.Record{{Fact: fact.RulesAdopted{Rules: inForce}}, {Fact: fact.TimePassed{Time: c.Now()}}},
+			Records: append([]fact.Record{{Fact: fact.RulesAdopted{Rules: inForce}}, {Fact: fact.TimePassed{Time: c.Now()}}}, editions...),
 			Fences:  map[fact.Family]fact.Seq{fact.Roster: 0, fact.Clock: 0},
 		})
 		if err == nil {

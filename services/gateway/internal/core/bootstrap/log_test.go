@@ -288,3 +288,35 @@ func TestFewerReplicas(t *testing.T) {
 		}
 	}
 }
+
+// TestGenesisTrading starts gateways with different attendances on a log that loses or delays their first appends.
+func TestGenesisTrading(t *testing.T) {
+	options := func(attendees uint32) Options {
+		return Options{Logger: gatewaytest.Logger, Now: func() fact.UnixMilli { return fact.UnixMilli(attendees + 1) }, Trading: attendees}
+	}
+	log := eventlog.NewMemory(gatewaytest.Now, eventlog.Faults{Append: gatewaytest.FaultSequence(eventlog.Lost, eventlog.Late, eventlog.Unanswered)})
+	var gateways errgroup.Group
+	for _, attendees := range []uint32{100, 200, 300} {
+		gateways.Go(func() error { return genesis(t.Context(), options(attendees), log) })
+	}
+	if err := gateways.Wait(); err != nil {
+		t.Fatal(err)
+	}
+	gatewaytest.StoreLate(log)
+	list := gatewaytest.Entries(t, log)
+	if len(list) != editionsSeq {
+		t.Fatalf("got %+v, want the rules, the time and the editions", list)
+	}
+	first := uint32(list[1].Fact.(fact.TimePassed).Time) - 1
+	if want := (fact.EditionsAdopted{Editions: rules.DefaultEditions(rules.Tokyo2020(), first)}); !reflect.DeepEqual(list[2].Fact, want) {
+		t.Errorf("got %+v, want the editions for %d attendees", list[2].Fact, first)
+	}
+
+	existing := eventlog.NewMemory(gatewaytest.Now, eventlog.Faults{})
+	for _, attendees := range []uint32{0, 100} {
+		if err := genesis(t.Context(), options(attendees), existing); err != nil {
+			t.Fatal(err)
+		}
+	}
+	wantBeginning(t, existing)
+}
