@@ -21,6 +21,8 @@ import (
 	"pinfold/client"
 	"pinfold/internal/domain/fact"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	logv1 "pinfold/proto/pinfold/log/v1"
+	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
 )
 
 // Midnight is the default for [Config.Start]: the start of 23 July 2021 in Tokyo. It is a fixed time so that a crowd signs identical
@@ -64,6 +66,13 @@ type Config struct {
 	Failed func(error)
 	// Answered, if not nil, is called with each encoded statement and the gateway's final response to it. It may be called concurrently.
 	Answered func(raw []byte, a *gatewayv1.Answer)
+	// Shares sets how much the crowd trades if the event has trading on. Nil means a pack after a fifth of the taps, and a trade after a
+	// tenth.
+	Shares *Shares
+	// Opened, if not nil, is called with each pack that the gateway confirms. It may be called concurrently.
+	Opened func(wearer client.WearerID, pack uint32, copies []*logv1.Copy)
+	// Traded, if not nil, is called with each offer whose acceptance the gateway confirms. It may be called concurrently.
+	Traded func(*rewardsv1.TradeOffer)
 }
 
 // Crowd is a group of simulated people, each with a pin and a phone. Create one with [New].

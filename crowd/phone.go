@@ -27,6 +27,9 @@ type phone struct {
 	busy   bool        // it delivers, or is queued to
 	kept   keeping     // of a real phone
 	failed func(error) // as in Config
+
+	dealing  sync.Mutex // held during a deal
+	lastPack uint32     // the last one that the gateway confirmed; guarded by dealing
 }
 
 // countsSteps reports whether the pin reports steps: one whose clock was never set does not know when they were, and

@@ -39,6 +39,7 @@ type game struct {
 	online chan *phone // phones with something to deliver; each is in it at most once
 	room   *semaphore.Weighted
 	limit  int64 // of room
+	market *market
 
 	mu     sync.Mutex
 	report report
@@ -48,8 +49,8 @@ type game struct {
 // play lets all encounters and walks happen, and returns when every statement that comes to a gateway has its answer.
 // Pins approach each other and count in the order of time, so that their counters are the same each time; from then on
 // taps and uploads go on beside each other.
-func (c *Crowd) play(ctx context.Context) (report, error) {
-	g := &game{crowd: c, online: make(chan *phone, len(c.phones)), limit: maxOnTheWay, seen: map[[8]byte]bool{}}
+func (c *Crowd) play(ctx context.Context, m *market) (report, error) {
+	g := &game{crowd: c, online: make(chan *phone, len(c.phones)), limit: maxOnTheWay, seen: map[[8]byte]bool{}, market: m}
 	if c.config.Phones == RealPhones {
 		g.limit = int64(c.statements) + 1 // they keep what they have not delivered to themselves
 	}
@@ -81,6 +82,7 @@ type meeting struct {
 	a, b         *phone
 	sideA, sideB *client.Side
 	at           fact.UnixMilli
+	deal         *deal // nil if the two only tap
 }
 
 // live goes through the days of the crowd.
@@ -103,7 +105,7 @@ func (g *game) live(ctx context.Context, meetings chan<- meeting) error {
 		if err := g.room.Acquire(ctx, int64(a.carries()+b.carries())); err != nil {
 			return err
 		}
-		m := meeting{a: a, b: b, sideA: a.pin.Approach(), sideB: b.pin.Approach(), at: g.crowd.config.at(e.Begin)}
+		m := meeting{a: a, b: b, sideA: a.pin.Approach(), sideB: b.pin.Approach(), at: g.crowd.config.at(e.Begin), deal: g.market.plan(a, b)}
 		select {
 		case meetings <- m:
 		case <-ctx.Done():
@@ -133,6 +135,9 @@ func (g *game) tap(ctx context.Context, meetings <-chan meeting) error {
 		halfA, halfB, err := client.Tap(m.sideA, m.sideB, m.a.clock(m.at), m.b.clock(m.at))
 		if err != nil {
 			return err
+		}
+		if m.deal != nil {
+			g.market.await(m.deal, halfA, halfB)
 		}
 		g.hand(m.a, halfA, halfB)
 		g.hand(m.b, halfB, halfA)
@@ -184,6 +189,7 @@ func (g *game) answered(s client.Signed, a *gatewayv1.Answer) {
 			g.report.halves++
 		}
 		g.report.lastSeq = max(g.report.lastSeq, a.GetSeq())
+		g.market.accepted(s, a.GetSeq())
 	}
 	answered := g.report.delivered + g.report.refused
 	g.mu.Unlock()

@@ -33,6 +33,9 @@ type Summary struct {
 	Seconds             float64 `json:"seconds"`              // real time from the first tap until the API showed all awards
 	HalvesPerSecond     float64 `json:"halves_per_second"`    // distinct halves accepted from this crowd, divided by Seconds
 	Answer              Waited  `json:"answer_ms"`            // latency of uploads, including retries
+
+	// Trading counts only this run. It is zero, and absent from JSON, unless the crowd opened a pack or traded.
+	Trading Trading `json:"trading,omitzero"`
 }
 
 // Waited holds percentiles of the upload latency: the time that a phone waited for the gateway's response.
@@ -73,7 +76,9 @@ func (c *Crowd) Play(ctx context.Context) (Summary, error) {
 	var done report
 	both, meanwhile := errgroup.WithContext(ctx)
 	both.Go(func() error { return c.setCards(meanwhile) })
-	both.Go(func() (err error) { done, err = c.play(meanwhile); return err })
+	market := newMarket(c)
+	both.Go(func() error { return market.run(meanwhile) })
+	both.Go(func() (err error) { defer close(market.due); done, err = c.play(meanwhile, market); return err })
 	if err := both.Wait(); err != nil {
 		return Summary{}, err
 	}
@@ -82,7 +87,7 @@ func (c *Crowd) Play(ctx context.Context) (Summary, error) {
 		return Summary{}, err
 	}
 	s.People, s.Taps, s.NotAdmitted = c.config.Contacts.People, len(c.config.Contacts.Encounters), done.refused
-	s.SelfContacts = c.config.Contacts.SelfContacts
+	s.SelfContacts, s.Trading = c.config.Contacts.SelfContacts, market.done
 	s.Seconds = time.Since(began).Seconds()
 	s.HalvesPerSecond = float64(done.halves) / s.Seconds
 	s.Answer = waited(done.waited)

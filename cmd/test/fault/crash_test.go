@@ -10,11 +10,13 @@ import (
 	"math/rand/v2"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/nats-io/nats.go"
+	"google.golang.org/grpc"
 
 	"pinfold/client"
 	"pinfold/cmd/internal/cli/cmdutil"
@@ -34,6 +36,9 @@ var (
 	kills     = flag.Int("kills", 36, "how often the process is killed")
 )
 
+// crashShares are below the defaults, so that trading adds only about a tenth to the work.
+var crashShares = crowd.Shares{Packs: 0.04, Trades: 0.03}
+
 // seededRand returns what a target of the Makefile draws from.
 func seededRand(t *testing.T, target string) *rand.Rand {
 	t.Helper()
@@ -45,6 +50,15 @@ func seededRand(t *testing.T, target string) *rand.Rand {
 // playUnder lets the crowd meet while kill is called so many times, spread over the halves it delivers at moments
 // that the seed decides.
 func playUnder(t *testing.T, rng *rand.Rand, gateway, token string, contacts crowd.Contacts, r *harness.Receipts, times int, kill func(i int)) crowd.Summary {
+	t.Helper()
+	summary, _ := tradeUnder(t, rng, gateway, token, contacts, r, times, kill)
+	return summary
+}
+
+// tradeUnder is like playUnder. It also returns the confirmed packs and trades, which it has compared with everyone's holdings.
+func tradeUnder(
+	t *testing.T, rng *rand.Rand, gateway, token string, contacts crowd.Contacts, r *harness.Receipts, times int, kill func(i int),
+) (crowd.Summary, *harness.Ledger) {
 	t.Helper()
 	moments := make([]int, times)
 	for i := range moments {
@@ -78,13 +92,21 @@ func playUnder(t *testing.T, rng *rand.Rand, gateway, token string, contacts cro
 			done++
 		}
 	}()
-	conn, err := cmdutil.DialLocal(gateway)
+	var retried atomic.Int64
+	conn, err := cmdutil.DialLocal(gateway, grpc.WithChainUnaryInterceptor(
+		func(ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, call grpc.UnaryInvoker, o ...grpc.CallOption) error {
+			err := call(ctx, method, req, reply, cc, o...)
+			if client.Passes(err) && (strings.HasSuffix(method, "/OpenPack") || strings.HasSuffix(method, "Offer")) {
+				retried.Add(1)
+			}
+			return err
+		}))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	summary, err := crowd.New(crowd.Config{
-		Gateway: conn, Operator: client.TokenFile(token), Contacts: contacts, Seed: 1, Answered: r.Answered,
+	config := crowd.Config{
+		Gateway: conn, Operator: client.TokenFile(token), Contacts: contacts, Seed: 1, Answered: r.Answered, Shares: &crashShares,
 		Progress: func(n, _ int) {
 			answered.Store(int64(n))
 			select {
@@ -92,7 +114,10 @@ func playUnder(t *testing.T, rng *rand.Rand, gateway, token string, contacts cro
 			default:
 			}
 		},
-	}).Play(t.Context())
+	}
+	ledger := harness.NewLedger(t, &config)
+	people := crowd.New(config)
+	summary, err := people.Play(t.Context())
 	cancel()
 	if done := <-killer; done < times {
 		t.Errorf("killed %d times, want %d", done, times)
@@ -100,7 +125,18 @@ func playUnder(t *testing.T, rng *rand.Rand, gateway, token string, contacts cro
 	if err != nil {
 		t.Fatal(err)
 	}
-	return summary
+	t.Logf("%d attempts at trading commands failed and were retried", retried.Load())
+	ledger.CheckHoldings(t, people)
+	return summary, ledger
+}
+
+// wantTraded checks the summary of a crowd that had trading on.
+func wantTraded(t *testing.T, got, want crowd.Summary, ledger *harness.Ledger) {
+	t.Helper()
+	if want.Trading = ledger.Counts(); want.Trading.Packs == 0 || want.Trading.Trades == 0 {
+		t.Errorf("got %+v, want packs and trades", want.Trading)
+	}
+	harness.WantSummary(t, got, want)
 }
 
 // TestRealConference replays the conference with phones as they are.
@@ -121,7 +157,7 @@ func TestCrash(t *testing.T) {
 	at := servecmd.Addresses{Gateway: harness.FreeAddress(t), Admin: harness.FreeAddress(t), Tap: harness.FreeAddress(t), Rewards: harness.FreeAddress(t), Steps: harness.FreeAddress(t)}
 	at.Token = filepath.Join(data, "keys", access.OperatorTokenFile)
 	up := harness.NewProcess(t, binary, "up", "--data", data, "--output", "json", "--listen", at.Gateway, "--http", "",
-		"--tap-listen", at.Tap, "--rewards-listen", at.Rewards, "--steps-listen", at.Steps, "--admin", at.Admin)
+		"--tap-listen", at.Tap, "--rewards-listen", at.Rewards, "--steps-listen", at.Steps, "--admin", at.Admin, "--trading", "400")
 	awaitUp := func() {
 		var got servecmd.Addresses
 		if err := json.NewDecoder(up.Start(t)).Decode(&got); err != nil || got != at {
@@ -131,10 +167,13 @@ func TestCrash(t *testing.T) {
 	awaitUp()
 	r := harness.NewReceipts()
 	// The next life begins at once: half of the time it is killed while it still starts.
-	got := playUnder(t, rng, at.Gateway, at.Token, contacts, r, *kills, func(int) { up.Kill(); up.Start(t) })
-	harness.WantSummary(t, got, want)
+	got, ledger := tradeUnder(t, rng, at.Gateway, at.Token, contacts, r, *kills, func(int) { up.Kill(); up.Start(t) })
+	wantTraded(t, got, want, ledger)
 	up.Stop(t)
 	harness.VerifyStopped(t, data, r)
+	log, closeLog := harness.OpenLog(t, data)
+	ledger.CheckLog(t, harness.Entries(t, log))
+	closeLog()
 
 	harness.RemoveViews(t, data)
 	awaitUp()
@@ -162,7 +201,8 @@ func TestCrashReplicas(t *testing.T) {
 		replicas = append(replicas, r)
 		at[service] += "," + r.Address
 	}
-	gateway := harness.NewReplica(t, binary, embedded.URL(), "gateway", "--begin", "--tap", at["tap"][1:], "--rewards", at["rewards"][1:], "--steps", at["steps"][1:])
+	gateway := harness.NewReplica(t, binary, embedded.URL(), "gateway", "--begin", "--trading", "400",
+		"--tap", at["tap"][1:], "--rewards", at["rewards"][1:], "--steps", at["steps"][1:])
 	replicas = append(replicas, gateway)
 	if err := cmdutil.AwaitServing(t.Context(), gateway.Address); err != nil {
 		t.Fatal(err)
@@ -186,12 +226,12 @@ func TestCrashReplicas(t *testing.T) {
 	defer cancel()
 
 	r := harness.NewReceipts()
-	got := playUnder(t, rng, gateway.Address, harness.TokenOf(t), contacts, r, *kills, func(i int) {
+	got, ledger := tradeUnder(t, rng, gateway.Address, harness.TokenOf(t), contacts, r, *kills, func(i int) {
 		victim := replicas[i%len(replicas)]
 		victim.Kill()
 		victim.Start(t)
 	})
-	harness.WantSummary(t, got, want)
+	wantTraded(t, got, want, ledger)
 
 	nc, err := nats.Connect(embedded.URL())
 	if err != nil {
@@ -211,4 +251,5 @@ func TestCrashReplicas(t *testing.T) {
 		left.Add(t, v.Data, v.Service)
 	}
 	harness.VerifyLog(t, log, r, left)
+	ledger.CheckLog(t, harness.Entries(t, log))
 }

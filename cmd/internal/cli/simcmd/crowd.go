@@ -27,6 +27,9 @@ type crowdFlags struct {
 	Nameless bool    `help:"Do not create contact cards, so that everyone is anonymous on the wall. By default, the wall shows a synthetic name for each person."`
 	Speed    float64 `help:"Simulation speed as a multiple of real time. 0 means as fast as possible." default:"0"`
 
+	PackShare  float64 `help:"If the event has trading on, the share of taps after which someone opens a pack. The daily limit on packs counts real days, not simulated ones." default:"0.2"`
+	TradeShare float64 `help:"If the event has trading on, the share of taps after which the two people trade." default:"0.1"`
+
 	// These are as in crowd.Config.
 	start     fact.UnixMilli
 	firstName int
@@ -46,6 +49,12 @@ func (f crowdFlags) Validate() error {
 	}
 	if !(f.Speed >= 0 && f.Speed <= 1_000_000) { // NaN is neither
 		return fmt.Errorf("--speed=%v: want 0 to 1000000", f.Speed)
+	}
+	if !(f.PackShare >= 0 && f.PackShare <= 1) {
+		return fmt.Errorf("--pack-share=%v: want 0 to 1", f.PackShare)
+	}
+	if !(f.TradeShare >= 0 && f.TradeShare <= 1) {
+		return fmt.Errorf("--trade-share=%v: want 0 to 1", f.TradeShare)
 	}
 	return nil
 }
@@ -103,7 +112,7 @@ func play(
 	config := crowd.Config{
 		Gateway: conn, Operator: cmdutil.TokenSource(token), Contacts: contacts, Phones: crowd.Phones(f.Phones), Seed: f.Seed, Times: f.Times,
 		Cards: !f.Nameless, Speed: f.Speed, Start: f.start, FirstName: f.firstName, Invited: f.invited,
-		Progress: progress, Failed: waits.Report,
+		Progress: progress, Failed: waits.Report, Shares: &crowd.Shares{Packs: f.PackShare, Trades: f.TradeShare},
 	}
 	if picture != nil {
 		config.Enrolled = picture.enrol
@@ -144,6 +153,9 @@ func printSummary(s *cmdutil.Env, sum crowd.Summary) error {
 	fmt.Fprintf(w, "medals\t%d bronze, %d silver, %d gold\n", sum.Medals.Bronze, sum.Medals.Silver, sum.Medals.Gold)
 	fmt.Fprintf(w, "backgrounds\t%d\n", sum.Backgrounds)
 	fmt.Fprintf(w, "complete collections\t%d\n", sum.CompleteCollections)
+	if t := sum.Trading; t != (crowd.Trading{}) {
+		fmt.Fprintf(w, "trading\t%d packs with %d copies, %d trades\n", t.Packs, t.Copies, t.Trades)
+	}
 	fmt.Fprintf(w, "halves\t%d, of which %d duplicates and %d refused\n", sum.Halves, sum.Duplicates, sum.Refused)
 	fmt.Fprintf(w, "not admitted\t%d\n", sum.NotAdmitted)
 	if sum.SelfContacts > 0 {
