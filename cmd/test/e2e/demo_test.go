@@ -37,8 +37,8 @@ func TestDemoLinks(t *testing.T) {
 		return strings.Contains(output.String(), "Ctrl-C")
 	})
 	links := regexp.MustCompile(`https?://\S+`).FindAllString(output.String(), -1)
-	if len(links) != 7 {
-		t.Fatalf("got links %q, want two attendees, the wall, the board, the board behind the proxy, the sample attendee and a badge", links)
+	if len(links) != 8 {
+		t.Fatalf("got links %q, want two attendees, the wall, the board, the board behind the proxy, the sample attendee, a badge and a sign", links)
 	}
 	wall, err := url.Parse(links[2])
 	if err != nil {
@@ -89,6 +89,45 @@ func TestDemoLinks(t *testing.T) {
 	})
 	if _, err := desk.PinCode(ctx, 0); err != nil {
 		t.Errorf("the board cannot issue a join code: %v", err)
+	}
+	tradeInDemo(t, g, links[5], links[7])
+}
+
+// tradeInDemo takes over the sample attendee, who accepts the waiting offer, opens a pack, visits the place and sends offers.
+func tradeInDemo(t *testing.T, g *client.Gateway, account, sign string) {
+	t.Helper()
+	ctx, pin := t.Context(), client.NewPin()
+	s, err := g.Redeem(ctx, client.NewApp(), client.Redemption{
+		Code: account, Key: pin.Key(), Prove: func(c client.Challenge) client.Signed { return pin.Prove(c, client.Now()) },
+	})
+	eventtest.NoError(t, err)
+	h, err := s.Holdings(ctx, s.Seq())
+	if err != nil || len(h.GetOffers()) != 1 {
+		t.Fatalf("got %v, %v, want one offer", h, err)
+	}
+	swap, err := s.AcceptOffer(ctx, h.GetOffers()[0].GetId())
+	eventtest.NoError(t, err)
+	spares, err := s.Spares(ctx, 0)
+	if err != nil || len(spares) == 0 {
+		t.Fatalf("got %v, %v, want friends with spares", spares, err)
+	}
+	pins, err := s.OpenPack(ctx, h.GetNextPack())
+	eventtest.NoError(t, err)
+	visit, err := s.VisitPlace(ctx, sign)
+	eventtest.NoError(t, err)
+
+	friend, _ := client.ParseWearerID(spares[0].GetWearer())
+	offer, err := s.MakeOffer(ctx, friend, pins[0], spares[0].GetHas()[0])
+	eventtest.NoError(t, err)
+	other, _ := client.ParseWearerID(spares[len(spares)-1].GetWearer())
+	_, err = s.MakeOffer(ctx, other, swap.GetCopy(), visit.GetEdition()) // which no friend has
+	eventtest.NoError(t, err)
+	harness.Await(t, "the friends' answers", func() bool {
+		h, err = s.Holdings(ctx, offer.GetId())
+		return err == nil && len(h.GetOffers()) == 0
+	})
+	if last := h.GetTrades()[len(h.GetTrades())-1]; last.GetId() != offer.GetId() {
+		t.Errorf("got the last trade %v, want only the possible swap %v accepted", last, offer)
 	}
 }
 

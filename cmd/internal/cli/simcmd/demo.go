@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strconv"
 	"sync"
 	"time"
 
@@ -22,7 +23,7 @@ import (
 type DemoCommand struct {
 	Data  string `help:"Data directory. The default is a temporary directory that is removed on exit." type:"path" placeholder:"DIR"`
 	Games string `help:"ID of the Games, such as tokyo2020. Use 1 to 32 lowercase letters, digits or hyphens." default:"tokyo2020"`
-	Exit  bool   `help:"Exit when the simulation has finished."`
+	Exit  bool   `help:"Exit when the simulation has finished. Without this flag, --trading is on by default."`
 	Admin string `help:"Serve metrics, status, readiness checks and Go profiles over HTTP on this address. Disabled by default."`
 
 	servecmd.GatewayFlags
@@ -49,6 +50,9 @@ func (c *DemoCommand) Run(s *cmdutil.Env) error {
 	}
 	if up.GuestPins == 0 {
 		up.GuestPins = demoGuests
+	}
+	if up.Trading == "" && !c.Exit {
+		up.Trading = servecmd.Trading(strconv.Itoa(demoAttendees(contacts.People)))
 	}
 	if up.PublicURL == "" {
 		up.PublicURL = c.defaultURL()
@@ -129,8 +133,18 @@ func (c *DemoCommand) stay(ctx context.Context, s *cmdutil.Env, at servecmd.Addr
 		report(err)
 	}
 	if sample != nil {
+		sign, err := addPlaces(ctx, c.staff(g, at, true))
+		if sign != "" {
+			err = sample.deal(ctx)
+		}
+		if err != nil && ctx.Err() == nil {
+			fmt.Fprintf(s.Stderr, "\nThe sample trading pins are unavailable: %v\n", err)
+		}
 		origin := cmp.Or(at.URL, "http://"+at.HTTP)
 		fmt.Fprintf(s.Stderr, showcaseLinks, origin, sample.code, sample.greeterBadge.Link(origin), sample.host.name, showcaseFriends, sample.greeter.name)
+		if sign != "" && err == nil {
+			fmt.Fprintf(s.Stderr, tradingLinks, origin, sample.host.name, sign)
+		}
 	}
 	fmt.Fprintf(s.Stderr, whatNext, at.Gateway, at.Token)
 	if sample != nil {
@@ -138,6 +152,9 @@ func (c *DemoCommand) stay(ctx context.Context, s *cmdutil.Env, at servecmd.Addr
 		others.Go(func() error { report(c.addGuests(ctx, g, at)); return nil })
 		others.Go(func() error { return sample.ask(ctx) })
 		others.Go(func() error { return sample.greet(ctx) })
+		for _, a := range sample.others() {
+			others.Go(func() error { a.answerOffers(ctx); return nil })
+		}
 		report(others.Wait())
 	}
 	return nil

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"pinfold/client"
@@ -55,21 +56,24 @@ type guestSeeder struct {
 	links           [sampleGuests]*gatewayv1.DirectoryLink
 }
 
-// addGuests gives the console guests in every state, unless the event already has a list.
-func (c *DemoCommand) addGuests(ctx context.Context, g *client.Gateway, at servecmd.Addresses) error {
-	key, err := access.ReadOperatorKey(filepath.Join(filepath.Dir(at.Token), access.OperatorKeyFile))
-	if err != nil {
-		return err
-	}
-	operator := func(organiser bool) *client.Operator {
+// staff returns a member of the help desk, or an organiser, for an hour.
+func (c *DemoCommand) staff(g *client.Gateway, at servecmd.Addresses, organiser bool) *client.Operator {
+	return g.Operator(sync.OnceValues(func() (string, error) {
+		key, err := access.ReadOperatorKey(filepath.Join(filepath.Dir(at.Token), access.OperatorKeyFile))
+		if err != nil {
+			return "", err
+		}
 		now := time.Now()
-		token, err := key.Sign(access.Operator{
+		return key.Sign(access.Operator{
 			ID: access.NewTokenID(), Name: "demo", Roles: []access.Role{access.Register, access.Support}, Organiser: organiser,
 			Ends: now.Add(time.Hour).Truncate(time.Second),
 		}, c.Games, now)
-		return g.Operator(func() (string, error) { return token, err })
-	}
-	s := &guestSeeder{gateway: g, organiser: operator(true), desk: operator(false), url: at.URL}
+	}))
+}
+
+// addGuests gives the console guests in every state, unless the event already has a list.
+func (c *DemoCommand) addGuests(ctx context.Context, g *client.Gateway, at servecmd.Addresses) error {
+	s := &guestSeeder{gateway: g, organiser: c.staff(g, at, true), desk: c.staff(g, at, false), url: at.URL}
 	if lists, err := s.organiser.GuestLists(ctx); err != nil || len(lists) > 0 {
 		return err
 	}

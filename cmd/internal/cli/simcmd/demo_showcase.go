@@ -57,6 +57,9 @@ type showcase struct {
 	hostBadge, greeterBadge client.BadgeID
 	// code is a desk code for the host's account.
 	code string
+	// friends are the host's friends, as of the sequence seq.
+	friends []attendee
+	seq     uint64
 }
 
 // newShowcase creates the accounts and friendships through the public API.
@@ -106,6 +109,7 @@ func newShowcase(ctx context.Context, g *client.Gateway, desk *client.Operator) 
 	if err != nil {
 		return nil, err
 	}
+	s.friends, s.seq = friends, seq
 	if err := s.host.chooseBackground(ctx, seq); err != nil {
 		return nil, fmt.Errorf("choose a background: %w", err)
 	}
