@@ -13,7 +13,6 @@ func TestCrowdTrades(t *testing.T) {
 	t.Parallel()
 	w, contacts := harness.StartUp(t, t.TempDir(), func(c *servecmd.UpCommand) { c.Trading = "20" }), crowd.Synthetic(30, 1, 1)
 	config := crowd.Config{Gateway: w.GRPC, Operator: client.TokenFile(w.At.Token), Contacts: contacts, Seed: 1, Phones: crowd.RealPhones}
-	config.Shares = &crowd.Shares{Packs: 1, Trades: 1}
 	ledger := harness.NewLedger(t, &config)
 	people := crowd.New(config)
 	got, err := people.Play(t.Context())

@@ -41,8 +41,8 @@ func TestPublicURL(t *testing.T) {
 		return strings.Contains(output.String(), "Ctrl-C")
 	})
 	links := regexp.MustCompile(`https?://\S+`).FindAllString(output.String(), -1)
-	if len(links) != 6 || strings.Count(output.String(), public+"/") != 6 {
-		t.Fatalf("got links %q, want six at %s", links, public)
+	if len(links) != 7 || strings.Count(output.String(), public+"/") != 7 {
+		t.Fatalf("got links %q, want seven at %s", links, public)
 	}
 
 	g, err := cmdutil.CAFlag{}.Dial(gateway)
