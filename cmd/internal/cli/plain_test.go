@@ -137,6 +137,7 @@ func TestNonsense(t *testing.T) {
 	fine := map[string]bool{
 		"--seed=0": true, "--speed=0": true, "--pace=0": true, "--loss=0": true, "--workers=0": true, "--tolerance=0": true, "--tolerance=0s": true,
 		"--log-bytes=0": true, "--guest-pins=0": true, "--for=0": true, "--for=0s": true, "admin badges --count=0": true,
+		"--pack-share=0": true, "--trade-share=0": true,
 	}
 	var root cli.CLI
 	exited := 0

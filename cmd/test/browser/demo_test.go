@@ -28,8 +28,8 @@ func TestCompanionDemo(t *testing.T) {
 	harness.Await(t, "the demo's last message", func() bool { return strings.Contains(output.String(), "Ctrl-C") })
 	_, start, _ := strings.Cut(output.String(), "Start here")
 	links := regexp.MustCompile(`#\w+=\w+`).FindAllString(start, -1)
-	if len(links) != 2 {
-		t.Fatalf("want an attendee and a badge:\n%s", output.String())
+	if len(links) != 3 {
+		t.Fatalf("want an attendee, a badge and a sign:\n%s", output.String())
 	}
 
 	began := time.Now()
