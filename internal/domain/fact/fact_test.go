@@ -49,9 +49,9 @@ func TestFamily(t *testing.T) {
 		"time":       {fact.TimePassed{}, fact.TimeCorrected{}, fact.Restored{}},
 		"tap":        {fact.HalfReported{}, fact.Unfriended{}, fact.Blocked{}, fact.Unblocked{}, fact.FriendshipRevoked{}},
 		"step":       {fact.StepsReported{}},
-		"wearer":     {fact.BackgroundChosen{}, fact.AwardRevoked{}},
+		"wearer":     {fact.BackgroundChosen{}, fact.AwardRevoked{}, fact.EditionsAdopted{}, fact.PackOpened{}, fact.PlaceVisited{}, fact.CopyOffered{}, fact.OfferAnswered{}},
 		"friendship": {fact.FriendshipFormed{}, fact.FriendshipEnded{}, fact.HalfRefused{}},
-		"award":      {fact.BackgroundUnlocked{}, fact.MedalAwarded{}},
+		"award":      {fact.BackgroundUnlocked{}, fact.MedalAwarded{}, fact.CopyIssued{}, fact.CopiesTraded{}, fact.OfferEnded{}, fact.TradeRefused{}},
 		"goal":       {fact.StepGoalReached{}},
 	} {
 		for _, f := range facts {
@@ -114,6 +114,10 @@ func TestStrings(t *testing.T) {
 		{fact.Link(0), "Link(0)"},
 		{fact.LinkQR, "QR code"},
 		{fact.Link(5), "Link(5)"},
+
+		{fact.Copy{Edition: 110, Number: 17}, "110/17"},
+		{fact.OfferCopyMoved, "COPY_MOVED"},
+		{fact.TradeSoldOut, "SOLD_OUT"},
 
 		{fact.Seq(0), "0"},
 		{fact.Seq(math.MaxUint64), "18446744073709551615"},

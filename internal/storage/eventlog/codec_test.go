@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"reflect"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -24,11 +25,13 @@ import (
 // the codec only carries the numbers over.
 func TestEnums(t *testing.T) {
 	names := map[protoreflect.Name]func(n uint8) string{
-		"PinKind":    func(n uint8) string { return fact.PinKind(n).String() },
-		"Retirement": func(n uint8) string { return fact.Retirement(n).String() },
-		"Revocation": func(n uint8) string { return fact.Revocation(n).String() },
-		"Ending":     func(n uint8) string { return fact.Ending(n).String() },
-		"Refusal":    func(n uint8) string { return fact.Refusal(n).String() },
+		"PinKind":      func(n uint8) string { return fact.PinKind(n).String() },
+		"Retirement":   func(n uint8) string { return fact.Retirement(n).String() },
+		"Revocation":   func(n uint8) string { return fact.Revocation(n).String() },
+		"Ending":       func(n uint8) string { return fact.Ending(n).String() },
+		"Refusal":      func(n uint8) string { return fact.Refusal(n).String() },
+		"OfferEnding":  func(n uint8) string { return fact.OfferEnding(n).String() },
+		"TradeRefusal": func(n uint8) string { return fact.TradeRefusal(n).String() },
 		// Medals are printed for people too, in lower case.
 		"Medal": func(n uint8) string {
 			if s := fact.Medal(n).String(); s == strings.ToLower(s) {
@@ -37,12 +40,16 @@ func TestEnums(t *testing.T) {
 			return fact.Medal(n).String()
 		},
 	}
-	enums := logv1.File_pinfold_log_v1_log_proto.Enums()
-	if enums.Len() != len(names) {
-		t.Errorf("got %d enums in log.proto, want the %d of this test", enums.Len(), len(names))
+	var enums []protoreflect.EnumDescriptor
+	for _, file := range []protoreflect.FileDescriptor{logv1.File_pinfold_log_v1_log_proto, logv1.File_pinfold_log_v1_trading_proto} {
+		for i := range file.Enums().Len() {
+			enums = append(enums, file.Enums().Get(i))
+		}
 	}
-	for i := range enums.Len() {
-		enum := enums.Get(i)
+	if len(enums) != len(names) {
+		t.Errorf("got %d enums in log.proto and trading.proto, want the %d of this test", len(enums), len(names))
+	}
+	for _, enum := range enums {
 		t.Run(string(enum.Name()), func(t *testing.T) {
 			name, ok := names[enum.Name()]
 			if !ok {
@@ -54,7 +61,7 @@ func TestEnums(t *testing.T) {
 }
 
 func testEnum(t *testing.T, enum protoreflect.EnumDescriptor, name func(n uint8) string) {
-	prefix := strings.ToUpper(strings.Replace(string(enum.Name()), "nK", "n_K", 1)) + "_" // PinKind is two words
+	prefix := strings.ToUpper(regexp.MustCompile(`\B[A-Z]`).ReplaceAllString(string(enum.Name()), "_$0")) + "_"
 	last := uint8(enum.Values().Len() - 1)
 	for n := uint8(1); n <= last; n++ {
 		v := enum.Values().ByNumber(protoreflect.EnumNumber(n))
@@ -350,6 +357,9 @@ func TestEncodeRefuses(t *testing.T) {
 		{"restored to the first epoch", fact.Record{Fact: fact.Restored{Epoch: 1, Kept: 2}}},
 		{"restored from nothing", fact.Record{Fact: fact.Restored{Epoch: 2}}},
 		{"restored by nobody's desk", fact.Record{Fact: fact.Restored{Epoch: 2, Kept: 2, Operator: "Desk"}}},
+		{"editions without packs", fact.Record{Fact: fact.EditionsAdopted{}}},
+		{"an offer without an ending", fact.Record{Fact: fact.OfferEnded{}, Derivation: cause}},
+		{"an unknown refusal of a trade", fact.Record{Fact: fact.TradeRefused{Refusal: fact.TradeHasCopies + 1}, Derivation: cause}},
 		{"rules with half a millisecond", fact.Record{Fact: fact.RulesAdopted{Rules: halfMilli}}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

@@ -119,7 +119,38 @@ func vancouver2030() fact.Rules {
 
 // goldenFacts returns the facts of the golden file. Add to it; a row that is there is for ever.
 func goldenFacts() []goldenFact {
-	return slices.Concat(rosterFacts(), tapFacts(), otherReportedFacts(), derivedFacts(), orderedFacts(), qrFacts())
+	return slices.Concat(rosterFacts(), tapFacts(), otherReportedFacts(), derivedFacts(), orderedFacts(), qrFacts(), tradingFacts())
+}
+
+func tradingFacts() []goldenFact {
+	lo, hi := pattern[fact.WearerID](0x10), pattern[fact.WearerID](0x20)
+	by := fact.Order{Session: pattern[fact.SessionID](0xc0), Operator: "desk-3"}
+	rare, common := fact.Copy{Edition: 110, Number: 17}, fact.Copy{Edition: math.MaxUint32, Number: math.MaxUint32}
+	editions := fact.Editions{Packs: fact.Packs{Size: 3, Waiting: 4, PerDay: 5}, List: []fact.Edition{
+		{ID: 1_000_001}, {ID: 110, Series: 1, Limit: 40, Weight: 2, First: 18831, Last: 18833},
+	}}
+	facts := []goldenFact{
+		reported("EditionsAdopted", fact.EditionsAdopted{Editions: editions}),
+		reported("EditionsAdopted, off, ordered", fact.EditionsAdopted{Editions: fact.Editions{Off: true, Packs: editions.Packs}, After: 1_000_007, Order: by}),
+		reported("PackOpened", fact.PackOpened{Wearer: lo, Pack: 2, Day: 18831, Random: pattern[[16]byte](0x70), Order: by}),
+		reported("PlaceVisited", fact.PlaceVisited{Wearer: lo, Edition: 1_000_001, Day: 18831, Order: by}),
+		reported("CopyOffered", fact.CopyOffered{Wearer: lo, Friend: hi, Copy: rare, Wanted: common.Edition, Order: by}),
+		reported("CopyOffered, a gift", fact.CopyOffered{Wearer: hi, Friend: lo, Copy: common}),
+		reported("OfferAnswered, accepted", fact.OfferAnswered{Wearer: hi, Offer: 1_000_008, Accept: true, Order: by}),
+		reported("OfferAnswered, declined", fact.OfferAnswered{Wearer: hi, Offer: math.MaxUint64}),
+		derived("CopyIssued", fact.CopyIssued{Wearer: lo, Copy: rare, Series: 1, Limit: 40}, 1_000_009, 2, 3),
+		derived("CopyIssued, by an open place", fact.CopyIssued{Wearer: hi, Copy: common}, 1_000_009, 0, 1),
+		derived("CopiesTraded", fact.CopiesTraded{Offer: 1_000_008, From: lo, To: hi, Given: rare, Returned: common}, 1_000_010, 0, 2),
+		derived("CopiesTraded, a gift", fact.CopiesTraded{Offer: 1_000_008, From: hi, To: lo, Given: common}, 1_000_010, 0, 1),
+		derived("TradeRefused, an adoption", fact.TradeRefused{Edition: 110, Refusal: fact.TradeHasCopies}, 1_000_011, 0, 1),
+	}
+	for ending := fact.OfferDeclined; ending <= fact.OfferNotFriends; ending++ {
+		facts = append(facts, derived("OfferEnded, "+ending.String(), fact.OfferEnded{Offer: 1_000_008, From: lo, To: hi, Ending: ending}, 1_000_010, 1, 2))
+	}
+	for refusal := fact.TradeOff; refusal < fact.TradeHasCopies; refusal++ {
+		facts = append(facts, derived("TradeRefused, "+refusal.String(), fact.TradeRefused{Wearer: lo, Refusal: refusal}, 1_000_011, 0, 1))
+	}
+	return facts
 }
 
 func qrFacts() []goldenFact {
