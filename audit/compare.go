@@ -243,6 +243,18 @@ func withoutSequences(f fact.Fact) fact.Fact {
 	case fact.HalfRefused:
 		f.Half = 0
 		return f
+	case fact.EditionsAdopted:
+		f.After = 0
+		return f
+	case fact.OfferAnswered:
+		f.Offer = 0
+		return f
+	case fact.CopiesTraded:
+		f.Offer = 0
+		return f
+	case fact.OfferEnded:
+		f.Offer = 0
+		return f
 	}
 	return f
 }

@@ -91,6 +91,19 @@ const (
 	ViewDiffers Kind = "VIEW_DIFFERS"
 	// Inconsistent means that a fold's final state fails its internal consistency checks. The finding's Seq is the log's last sequence.
 	Inconsistent Kind = "INCONSISTENT"
+	// CopyDuplicated means that a trading pin has two owners: it was issued twice, or traded by a wearer who did not own it.
+	CopyDuplicated Kind = "COPY_DUPLICATED"
+	// CopyOverIssued means that a trading pin does not match the adopted editions, for example because its number exceeds the limit.
+	CopyOverIssued Kind = "COPY_OVER_ISSUED"
+	// CopyLost means that an edition's numbers skip a copy, or that a copy went to an erased wearer.
+	CopyLost Kind = "COPY_LOST"
+	// LimitChanged means that an edition with copies was removed, or that its limit was raised or set below the issued copies.
+	LimitChanged Kind = "LIMIT_CHANGED"
+	// BadTrade means that a trade lacks a matching offer, its recipient's acceptance or a friendship, or that it moved a copy that was
+	// retired or never issued.
+	BadTrade Kind = "BAD_TRADE"
+	// WrongDay means that the day of a pack or a visit does not match the log's time. A gateway with a wrong clock can cause it.
+	WrongDay Kind = "WRONG_DAY"
 )
 
 // allowed are the kinds of what owners of pins can bring about through a gateway and services that do all that they must: it
@@ -99,10 +112,10 @@ const (
 //
 // All other kinds are of what a gateway refuses to write, a service never derives, or what contradicts a signed checkpoint, or
 // a list or rules that were published and given to compare with.
-var allowed = []Kind{ClonedKey, LostByRestore}
+var allowed = []Kind{ClonedKey, LostByRestore, WrongDay}
 
-// Verdict returns the verdict that a finding of kind k implies for the log. It is [Suspect] for [ClonedKey] and [LostByRestore], which can
-// occur even if gateways and services work correctly. It is [Broken] for all other kinds.
+// Verdict returns the verdict that a finding of kind k implies for the log. It is [Suspect] for [ClonedKey], [LostByRestore] and
+// [WrongDay], which can occur even if gateways and services work correctly. It is [Broken] for all other kinds.
 func (k Kind) Verdict() string {
 	if slices.Contains(allowed, k) {
 		return Suspect

@@ -26,6 +26,7 @@ var goldenLogs = []struct {
 	{"testdata/golden-log-1", 20, nil},
 	{"testdata/golden-log-2", 22, nil},             // times that are corrected, marks of all pins, a restore
 	{"testdata/golden-log-3", 22, fact.Refusals()}, // also an opening and a closing, eras, what comes again after an ending
+	{"testdata/golden-log-4", 31, fact.Refusals()}, // also trading
 }
 
 var makeLog = flag.Bool("make-golden-log", false, "make the last golden log, if it is not there")
@@ -123,6 +124,15 @@ var everyFact = []fact.Fact{
 	fact.StepGoalReached{},
 	fact.TimeCorrected{},
 	fact.Restored{},
+	fact.EditionsAdopted{},
+	fact.PackOpened{},
+	fact.PlaceVisited{},
+	fact.CopyOffered{},
+	fact.OfferAnswered{},
+	fact.CopyIssued{},
+	fact.CopiesTraded{},
+	fact.OfferEnded{},
+	fact.TradeRefused{},
 }
 
 // makeGoldenLog makes the golden log where there is none.
@@ -154,6 +164,7 @@ func makeGoldenLog(t *testing.T, name string) {
 	w.now += 15 * 24 * 60 * 60 * 1000
 	w.add(fact.TimePassed{Time: w.now})
 	w.doors(changed)
+	openMarket(w).play()
 
 	kept := w.messages()
 	w.add(fact.Restored{Epoch: 2, Kept: fact.Seq(len(kept)), Root: rootOf(t, kept), Operator: by.Operator})

@@ -297,6 +297,11 @@ func alike(want, got fact.Record) bool {
 			near(w.Half, &g.Half)
 			return g == w
 		}
+	case fact.OfferEnded:
+		if g, ok := got.Fact.(fact.OfferEnded); ok {
+			near(w.Offer, &g.Offer)
+			return g == w
+		}
 	}
 	return got.Fact == want.Fact
 }

@@ -29,8 +29,8 @@ import (
 const (
 	// Clean means that the audit found no problems.
 	Clean = "clean"
-	// Suspect means that the audit found only problems that can occur even if gateways and services work correctly: a cloned pin key, or
-	// facts lost in a restore.
+	// Suspect means that the audit found only problems that can occur even if gateways and services work correctly: a cloned pin key,
+	// facts lost in a restore, or a wrong clock.
 	Suspect = "suspect"
 	// Broken means that the log contains something that correct gateways and services never write. A log is also broken if it contradicts a
 	// checkpoint or other reference data in [Options].
@@ -46,6 +46,8 @@ type Report struct {
 	Friendships uint64 `json:"friendships"` // number of FriendshipFormed facts
 	Medals      uint64 `json:"medals"`      // number of MedalAwarded facts
 	Backgrounds uint64 `json:"backgrounds"` // number of BackgroundUnlocked facts
+	// Trading is nil unless the log has adopted editions.
+	Trading *TradingTotals `json:"trading,omitempty"`
 	// RulesAdopted is the number of times that rules were adopted. It is 1 if the rules never changed.
 	RulesAdopted uint64 `json:"rules_adopted"`
 	// Size and Root are the values that a checkpoint of this log would contain: the number of facts read and the root of their Merkle tree.
@@ -136,11 +138,13 @@ type Options struct {
 //  7. Every restore is recorded by one Restored fact. That fact directly follows the facts that came from the backup, and contains their
 //     Merkle root.
 //  8. Each digest in o.Views matches the state that the replay reaches at the same sequence.
+//  9. Each trading pin is issued once, in order and within a limit that never rises. It moves only from its owner to a friend who accepted
+//     the offer. The day of each pack and visit matches the log's time. These checks do not use the rewards fold.
 //
 // Verify iterates over messages once. It decodes messages and verifies signatures on o.Workers goroutines, and runs each fold on a
 // goroutine of its own.
 //
-// Verify uses about 230 MiB of memory, plus 10 MiB per worker, regardless of the length of the log. Each of the following adds a few
+// Verify uses about 250 MiB of memory, plus 10 MiB per worker, regardless of the length of the log. Each of the following adds a few
 // hundred bytes: a pin, a RulesAdopted fact that does not match o.Rules, and a replayed fact that has not yet been found in the log. The
 // report has at most [MaxFindings] findings. Verify stores the folds' states and the statements' counters in temporary files, which need a
 // few hundred bytes per fact.
@@ -185,6 +189,7 @@ type verifier struct {
 	tap      *refold
 	folds    []*refold // tap's is the first
 	counters counters
+	ledger   ledger
 
 	// Of the ordered stage.
 	tree         merkle.Edge
@@ -226,7 +231,12 @@ func newVerifier(games string, o Options) (*verifier, error) {
 		v.close()
 		return nil, err
 	}
-	v.tap = v.folds[0]
+	scratch, err := view.OpenLazyScratch(o.Scratch)
+	if err != nil {
+		v.close()
+		return nil, err
+	}
+	v.tap, v.ledger = v.folds[0], ledger{store: scratch, out: &v.out}
 	return v, nil
 }
 
@@ -259,6 +269,9 @@ func (v *verifier) close() {
 	for _, f := range v.folds {
 		_ = f.view.Close()
 	}
+	if v.ledger.store != nil {
+		_ = v.ledger.store.Close()
+	}
 	_ = v.counters.close()
 }
 
@@ -275,7 +288,9 @@ func (v *verifier) run(parent context.Context, messages iter.Seq2[eventlog.Messa
 		folding[i] = make(chan *run, 2)
 		stages.Go(func() error { return f.run(folding[i]) })
 	}
-	stages.Go(func() error { return v.order(ctx, &pool, decoding, append(slices.Clone(folding), signing)) })
+	trading := make(chan *run, 2)
+	stages.Go(func() error { return v.ledger.run(trading) })
+	stages.Go(func() error { return v.order(ctx, &pool, decoding, append(slices.Clone(folding), trading, signing)) })
 	stages.Go(func() error { return v.collect(ctx, signing) })
 	readErr = v.readAll(ctx, &pool, messages, decoding)
 	close(decoding)
@@ -571,7 +586,8 @@ func (v *verifier) end(cut bool) error {
 			v.counts.StepRuleInDoubt = v.dated && (f.mismatched || len(missing) > 0)
 		}
 	}
-	return v.counters.report(&v.out)
+	v.counts.Trading = v.ledger.totals
+	return errors.Join(v.ledger.end(v.Unfinished || cut), v.counters.report(&v.out))
 }
 
 // endUnverifiable reports the halves that have neither a key nor the refusal that the tap fold gives them.

@@ -67,7 +67,7 @@ type WhatIfResult struct {
 // translates each command. A command that ended a friendship applies to the friendship of the same two wearers, whichever tap formed it. A
 // command that revoked an award applies to the same medal or background of the same wearer. A translated command is ignored if the original
 // had no effect. It is also ignored if its friendship or award does not exist yet under the alternative rules. That friendship or award can
-// still be created later.
+// still be created later. Trading commands need no translation, because they name only reported facts.
 //
 // WhatIf holds the state of both replays in memory. It returns any error from the iterator, the change function or ctx. It can also fail
 // with an [*eventlog.DecodeError] or an error that wraps [ErrLegacySteps].
