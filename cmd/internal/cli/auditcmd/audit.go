@@ -24,7 +24,7 @@ type Command struct {
 	Checkpoint  auditCheckpointCommand  `cmd:"" group:"Export and verify the log:" help:"Fetch a signed checkpoint of the log from a gateway. Optionally check it against checkpoints that you saved earlier."`
 	Certificate auditCertificateCommand `cmd:"" group:"Prove an award:" help:"Create a certificate that proves a wearer's award and can be verified offline."`
 	Check       auditCheckCommand       `cmd:"" group:"Prove an award:" help:"Verify an award certificate offline."`
-	Explain     auditExplainCommand     `cmd:"" group:"Prove an award:" help:"List the taps that earned an award, with the time and the signed halves of each tap."`
+	Explain     auditExplainCommand     `cmd:"" group:"Prove an award:" help:"List the taps that earned an award, with the time and the signed halves of each tap, or list the owners of trading pins."`
 	Verify      auditVerifyCommand      `cmd:"" group:"Export and verify the log:" help:"Replay an archive or the live log and report every inconsistency."`
 
 	WhatIf      auditWhatIfCommand      `cmd:"" name:"whatif" group:"Query past states:" help:"Replay the log under different rules and show who would gain or lose awards."`

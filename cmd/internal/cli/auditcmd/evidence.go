@@ -57,19 +57,37 @@ func (f awardFlags) notAwarded() error {
 
 type auditExplainCommand struct {
 	sourceFlags
-	awardFlags
+	Wearer     string `help:"ID of the wearer who has the award (26 base32 characters). With --copy, list only copies that this wearer has owned." env:"-" placeholder:"WEARER"`
+	Medal      string `help:"Medal to prove: bronze, silver or gold." env:"-" placeholder:"MEDAL"`
+	Background string `help:"Prove that the wearer unlocked the background with this ID. Use this flag instead of --medal." env:"-" placeholder:"SPORT"`
+	Copy       string `help:"List the owners of a trading pin, such as 110/17, or of every copy of an edition, such as 110. With --wearer, 'all' selects every edition." env:"-" placeholder:"EDITION[/NUMBER]"`
 	ScratchFlags
+}
+
+func (c *auditExplainCommand) awardFlags() awardFlags {
+	return awardFlags{c.Wearer, c.Medal, c.Background}
 }
 
 // Validate implements kong.Validatable.
 func (c *auditExplainCommand) Validate() error {
-	_, _, err := c.award()
+	var err error
+	switch {
+	case c.Copy != "":
+		_, err = c.copyFilter()
+	case c.Wearer == "":
+		err = errors.New("want --wearer with --medal or --background, or --copy")
+	default:
+		_, _, err = c.awardFlags().award()
+	}
 	return errors.Join(err, c.sourceFlags.Validate())
 }
 
-// Run prints how the award was earned.
+// Run prints how the award was earned, or who has owned the copies.
 func (c *auditExplainCommand) Run(s *cmdutil.Env) error {
-	w, what, err := c.award()
+	if c.Copy != "" {
+		return c.listOwners(s)
+	}
+	w, what, err := c.awardFlags().award()
 	if err != nil {
 		return err
 	}
@@ -80,7 +98,7 @@ func (c *auditExplainCommand) Run(s *cmdutil.Env) error {
 	defer x.close()
 	found, err := evidence.Collect(s.Ctx, x.view, x.at, w, what)
 	if errors.Is(err, evidence.ErrNotAwarded) {
-		return c.notAwarded()
+		return c.awardFlags().notAwarded()
 	}
 	if err != nil {
 		return ClassifyError(err)

@@ -192,6 +192,9 @@ func PrintReport(s *cmdutil.Env, games string, r TimedReport) error {
 	fmt.Fprintf(w, "friendships\t%d\n", r.Friendships)
 	fmt.Fprintf(w, "medals\t%d\n", r.Medals)
 	fmt.Fprintf(w, "backgrounds\t%d\n", r.Backgrounds)
+	if r.Trading != nil {
+		fmt.Fprintf(w, "copies\t%d\ntrades\t%d\n", r.Trading.Copies, r.Trading.Trades)
+	}
 	if r.Outstanding > 0 {
 		fmt.Fprintf(w, "outstanding\t%d facts that the services had not derived yet\n", r.Outstanding)
 	}
