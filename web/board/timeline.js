@@ -5,6 +5,7 @@ import { format } from "../lib/message.js";
 import { locale } from "../lib/words.js";
 import words from "../words/board/main.js";
 import { formatLocal, formatTime } from "./dates.js";
+import { tradingValues } from "./desk/copies.js";
 
 /** @typedef {import("../lib/api.js").Message} Message */
 
@@ -14,15 +15,17 @@ const lookUp = (table, key) => table[key] ?? "";
 /**
  * Returns an event as plain sentences. It returns "" if a gateway of another version sends no known details.
  * @param {Message} event @param {Record<string, string>} sports names by id @param {boolean} [named] whether the other person has a name, which replaces their support id
+ * @param {import("./desk/copies.js").Editions} [editions]
  * @returns {string}
  */
-export function describeEvent({ detail }, sports, named = false) {
+export function describeEvent({ detail }, sports, named = false, editions = {}) {
 	if (!detail) return "";
 	const { peerPin, qr, tappedMs, refusal, medal, background } = detail, type = String(detail.type).replace("EVENT_TYPE_", "");
 	const wording = detail.moved && lookUp(words.moveEvents, type) || qr && lookUp(words.qrEvents, type) || lookUp(words.events, type);
 	if (!wording) return "";
 	const reason = type === "PIN_RETIRED" ? detail.retirement : detail.revocation;
 	const sentence = wording === words.events.PIN_PAIRED && lookUp(words.addedBy, detail.addedBy) || format(wording, {
+		...tradingValues(detail, editions),
 		refusal: qr && refusal === "REFUSAL_EXPIRED" ? words.requestExpired : lookUp(words.refusals, refusal),
 		reason: lookUp(words.reasons, String(reason).replace(/.*_/, "").toLowerCase()),
 		award: background ? words.background({ sport: sports[background] ?? background }) : lookUp(words.medals, medal),

@@ -46,6 +46,7 @@ func Enter(tx kv.Tx, messages ...eventlog.Message) error {
 		default:
 			enterReported(tx, &about, e)
 		}
+		enterTrading(tx, &about, e)
 	}
 	about.put(tx)
 	return nil

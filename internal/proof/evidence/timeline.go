@@ -20,7 +20,7 @@ type Event struct {
 	Kind       EventKind
 	Text       string        // what happened, why, and what to do about it, for a help desk
 	Pin        fact.PinID    // of the wearer; zero = none
-	Other      fact.WearerID // of a tap, a friendship or a block; zero = none
+	Other      fact.WearerID // of a tap, a friendship, a block or a trade; zero = none
 	Friendship fact.Seq      // the name of the one that was formed or ended, its cause; 0 = none
 	Order      fact.Order    // who ordered it
 
@@ -38,12 +38,14 @@ const (
 	AboutAward                           // given or revoked, or a background chosen
 	AboutSteps                           // reported, or a goal reached
 	AboutPin                             // registered, paired or retired, or its wearer erased
+	AboutTrading                         // a pack, a visit, an offer or a trade
 )
 
 // Of says of whom a timeline is: a wearer, with all pins, or a pin that is paired with nobody.
 type Of struct {
 	Wearer fact.WearerID
 	Pin    fact.PinID // where there is no wearer
+	Copy   fact.Copy  // instead of both: each event then has a new owner of this copy in Other
 }
 
 // Timeline returns what the log has of somebody before a sequence, 0 = up to its end: at most limit events, the newest first.
@@ -63,7 +65,13 @@ func Timeline(ctx context.Context, view View, src Source, of Of, before fact.Seq
 	}
 	events := make([]Event, len(lines))
 	for i := range lines {
+		if of.Copy == (fact.Copy{}) {
+			events[i] = lines[i].tell()
+			continue
+		}
+		lines[i].of = newOwner(lines[i].Fact, of.Copy)
 		events[i] = lines[i].tell()
+		events[i].Other = lines[i].of
 	}
 	return events, nil
 }
@@ -108,7 +116,9 @@ type life struct {
 func lifeOf(r kv.Reader, of Of, before fact.Seq, limit int) life {
 	l := life{revoked: map[fact.Seq]Award{}, rules: rulesBefore(r, math.MaxUint64)}
 	subjects := []subject{subject(of.Pin)}
-	if of.Wearer != (fact.WearerID{}) {
+	if of.Copy != (fact.Copy{}) {
+		subjects = []subject{copySubject(of.Copy)}
+	} else if of.Wearer != (fact.WearerID{}) {
 		subjects = []subject{wearerSubject(of.Wearer)}
 		for pin := range roster.PinsOf(rosterReader{r}, of.Wearer) {
 			subjects = append(subjects, subject(pin))
@@ -125,7 +135,9 @@ func lifeOf(r kv.Reader, of Of, before fact.Seq, limit int) life {
 		}
 	}
 	for m := range mentionsOf(r, subjects...) {
-		l.seqs = append(l.seqs, m.seq)
+		if r.Get(refusedCommandBucket, appendSeq(nil, m.seq)) == nil { // a refused offer appears only as its refusal
+			l.seqs = append(l.seqs, m.seq)
+		}
 	}
 	l.seqs = slices.DeleteFunc(l.seqs, func(seq fact.Seq) bool { return seq == 0 || seq >= before })
 	slices.SortFunc(l.seqs, func(a, b fact.Seq) int { return cmp.Compare(b, a) })
@@ -147,8 +159,8 @@ func (l life) read(g gathered, of fact.WearerID) ([]line, error) {
 		if at.Entry, err = g.entry(seq); err != nil {
 			return nil, err
 		}
-		if _, ended := at.Fact.(fact.FriendshipEnded); ended {
-			if at.command, err = g.entry(at.Derivation.Cause); err != nil {
+		if command := commandOf(at.Entry); command != 0 {
+			if at.command, err = g.entry(command); err != nil {
 				return nil, err
 			}
 		}
@@ -162,7 +174,7 @@ type line struct {
 	fact.Entry
 	of      fact.WearerID
 	zone    []fact.ZoneOffset
-	command fact.Entry // of a FriendshipEnded: its cause
+	command fact.Entry // see commandOf
 	revoked Award      // of an AwardRevoked
 	fate    fate       // of a HalfReported
 }

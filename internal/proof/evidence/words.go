@@ -25,6 +25,8 @@ func (l *line) tell() Event {
 		l.tellSteps(&ev)
 	case fact.PinRegistered, fact.PinPaired, fact.PinRetired, fact.WearerErased:
 		l.tellPin(&ev)
+	case fact.CopyIssued, fact.CopyOffered, fact.OfferEnded, fact.CopiesTraded, fact.TradeRefused:
+		l.tellTrading(&ev)
 	default:
 		l.tellAward(&ev)
 	}

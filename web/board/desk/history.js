@@ -7,6 +7,7 @@ import words from "../../words/board/main.js";
 import { formatTime, zoneVersion } from "../dates.js";
 import { more as folded, technical } from "../parts.js";
 import { describeEvent } from "../timeline.js";
+import { loadEditions, ownerLists } from "./copies.js";
 import { byID, formatID, parseID, verbatim } from "./format.js";
 import { knownName, loadNames, personLabel } from "./names.js";
 
@@ -29,7 +30,8 @@ const othersIn = (/** @type {Message[]} */ events) => events.map(event => event.
  * @param {(friendship: string, otherName: string) => HTMLElement | false} revokeButton
  */
 export function historyView({ call, staff }, open, revokeButton) {
-	const { EVENT_KIND_STEPS: stepsText, ...kinds } = words.kinds, stepsOption = make("option", { value: "EVENT_KIND_STEPS" }, stepsText);
+	const { EVENT_KIND_STEPS: stepsText, EVENT_KIND_TRADING: tradingText, ...kinds } = words.kinds;
+	const stepsOption = make("option", { value: "EVENT_KIND_STEPS" }, stepsText), tradingOption = make("option", { value: "EVENT_KIND_TRADING" }, tradingText);
 	const kind = make("select", { ariaLabel: words.about }, ...Object.entries(kinds).map(([value, text]) => make("option", { value }, text)));
 	const only = make("input", { type: "search", placeholder: words.only, ariaLabel: words.only, ...verbatim });
 	const list = make("ol", { className: "timeline" }), more = button(words.more, loadOlder), known = make("datalist", { id: "known" });
@@ -37,9 +39,11 @@ export function historyView({ call, staff }, open, revokeButton) {
 	let events = [];
 	/** @type {Context} */
 	let context = { names: {}, collectibles: {}, title: "", steps: false, severalPins: false };
-	let person = "", nextPage = "";
+	/** @type {import("./copies.js").Editions} */
+	let editions = {};
+	let person = "", nextPage = "", editionsLoadedFor = "";
 
-	const describe = (/** @type {Message} */ event) => describeEvent(event, context.collectibles, !!knownName(context.names, event.other));
+	const describe = (/** @type {Message} */ event) => describeEvent(event, context.collectibles, !!knownName(context.names, event.other), editions);
 
 	/** The events that pass the filters. Only taps name the other pin, so a match also selects every event with that pin's wearer. */
 	function filtered() {
@@ -60,13 +64,19 @@ export function historyView({ call, staff }, open, revokeButton) {
 		const { names, steps, severalPins } = context, suggestions = Array.from(new Set(events.map(e => knownName(names, e.other)))).filter(Boolean);
 		fill(known, suggestions, () => suggestions.map(value => make("option", { value })));
 		if (steps && !stepsOption.parentNode) kind.append(stepsOption);
-		fill(list, [lines, context, lines.map(e => staff(e.operator)), zoneVersion], () => lines.map(event => {
+		if (editionsLoadedFor !== person && events.some(e => e.kind === tradingOption.value)) {
+			editionsLoadedFor = person;
+			if (!tradingOption.parentNode) kind.append(tradingOption);
+			loadEditions(call).then(loaded => { editions = loaded; draw(); }, () => { editionsLoadedFor = ""; }); // ids stand in until the next reload
+		}
+		fill(list, [lines, context, editions, lines.map(e => staff(e.operator)), zoneVersion], () => lines.map(event => {
 			const { kind, storedMs, pin, other, operator, friendship } = event;
 			const formed = kind === "EVENT_KIND_TAP" && friendship !== "0", text = describe(event), name = other && personLabel(names, other);
 			return make("li", { className: formed ? "formed" : "" }, make("time", {}, formatTime(storedMs, "exact")), make("div", {},
 				other && button(name, () => open(other), { className: "other", dir: "auto" }), make("p", {}, text || words.unknownEvent), !text && technical(event.text),
 				make("small", {}, operator && make("span", {}, ...withNode(words.by({ name: slot }), make("bdi", {}, staff(operator)))),
-					severalPins && pin && make("span", {}, words.pin({ pin: formatID(pin) })), formed && !ended.has(friendship) && revokeButton(friendship, name))));
+					severalPins && pin && make("span", {}, words.pin({ pin: formatID(pin) })), formed && !ended.has(friendship) && revokeButton(friendship, name)),
+				...ownerLists(call, event.detail, editions, open)));
 		}));
 	}
 

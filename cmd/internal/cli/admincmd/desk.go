@@ -213,7 +213,7 @@ func (c *adminTimelineCommand) since(now time.Time) (time.Time, error) {
 type deskEvent struct {
 	Seq        uint64 `json:"seq"`
 	Stored     int64  `json:"stored_ms"` // milliseconds since the Unix epoch
-	Kind       string `json:"kind"`      // tap, friendship, award, steps or pin
+	Kind       string `json:"kind"`      // tap, friendship, award, steps, pin or trading
 	Text       string `json:"text"`
 	Pin        string `json:"pin,omitempty"`
 	Other      string `json:"other,omitempty"`

@@ -11,6 +11,7 @@ import (
 	"pinfold/internal/proof/evidence"
 	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
+	"pinfold/internal/storage/eventlog"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	logv1 "pinfold/proto/pinfold/log/v1"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
@@ -93,7 +94,7 @@ func (h *Handler) GetTimeline(ctx context.Context, req *gatewayv1.GetTimelineReq
 			return nil, serve.BadToken(token)
 		}
 	}
-	found, err := h.find(ctx, req.GetWearer(), req.GetPin())
+	of, pins, err := h.subjectOf(ctx, req)
 	if err != nil {
 		return nil, err
 	}
@@ -101,14 +102,14 @@ func (h *Handler) GetTimeline(ctx context.Context, req *gatewayv1.GetTimelineReq
 		return nil, err
 	}
 	seq := h.Index.Size()
-	events, err := evidence.Timeline(ctx, h.Index.View, h.Log, evidence.Of{Wearer: found.Wearer, Pin: found.Pins[0].ID}, fact.Seq(before), limit+1)
+	events, err := evidence.Timeline(ctx, h.Index.View, h.Log, of, fact.Seq(before), limit+1)
 	if err != nil {
 		return nil, rpcerr.FromLogRead(ctx, err)
 	}
 	b := gatewayv1.GetTimelineResponse_builder{Seq: uint64(seq)}
 	page, more := serve.Page(events, limit)
 	for _, e := range page {
-		if err := h.describePairing(ctx, &e, found.Pins); err != nil {
+		if err := h.describePairing(ctx, &e, pins); err != nil {
 			return nil, err
 		}
 		b.Events = append(b.Events, eventOf(e))
@@ -117,6 +118,22 @@ func (h *Handler) GetTimeline(ctx context.Context, req *gatewayv1.GetTimelineReq
 		b.NextPageToken = page[limit-1].Seq.String()
 	}
 	return b.Build(), nil
+}
+
+// subjectOf returns the wearer, pin or copy whose timeline is requested, and the wearer's pins.
+func (h *Handler) subjectOf(ctx context.Context, req *gatewayv1.GetTimelineRequest) (of evidence.Of, pins []gateway.FoundPin, err error) {
+	if req.HasCopy() {
+		of.Copy = eventlog.CopyFromProto(req.GetCopy())
+		if of.Copy.Edition == 0 || of.Copy.Number == 0 || req.GetWearer() != "" || req.GetPin() != "" {
+			err = serve.Malformed("copy", errors.New("want an edition and a number, without a wearer or a pin"))
+		}
+		return of, nil, err
+	}
+	found, err := h.find(ctx, req.GetWearer(), req.GetPin())
+	if err != nil {
+		return of, nil, err
+	}
+	return evidence.Of{Wearer: found.Wearer, Pin: found.Pins[0].ID}, found.Pins, nil
 }
 
 // describePairing adds to a pairing event the kind of code that was used, and marks the events of a move.
