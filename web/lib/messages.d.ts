@@ -917,6 +917,11 @@ export interface EventDetail {
 	days: EventSteps[];
 	addedBy: CodeKind;
 	moved: boolean;
+	copy?: Copy;
+	given?: Copy;
+	edition: number;
+	offerEnding: OfferEnding;
+	tradeRefusal: TradeRefusal;
 }
 
 export type EventKind =
@@ -925,7 +930,8 @@ export type EventKind =
 	| "EVENT_KIND_FRIENDSHIP"
 	| "EVENT_KIND_AWARD"
 	| "EVENT_KIND_STEPS"
-	| "EVENT_KIND_PIN";
+	| "EVENT_KIND_PIN"
+	| "EVENT_KIND_TRADING";
 
 export interface EventSteps {
 	day: string;
@@ -958,7 +964,18 @@ export type EventType =
 	| "EVENT_TYPE_PIN_REGISTERED"
 	| "EVENT_TYPE_PIN_PAIRED"
 	| "EVENT_TYPE_PIN_RETIRED"
-	| "EVENT_TYPE_ERASED";
+	| "EVENT_TYPE_ERASED"
+	| "EVENT_TYPE_COPY_FROM_PACK"
+	| "EVENT_TYPE_COPY_FROM_PLACE"
+	| "EVENT_TYPE_OFFER_SENT"
+	| "EVENT_TYPE_OFFER_RECEIVED"
+	| "EVENT_TYPE_OFFER_ENDED"
+	| "EVENT_TYPE_SWAPPED"
+	| "EVENT_TYPE_GIFT_GIVEN"
+	| "EVENT_TYPE_GIFT_RECEIVED"
+	| "EVENT_TYPE_PACK_REFUSED"
+	| "EVENT_TYPE_VISIT_REFUSED"
+	| "EVENT_TYPE_TRADE_REFUSED";
 
 export type ExportFormat =
 	| "EXPORT_FORMAT_UNSPECIFIED"
@@ -1322,6 +1339,7 @@ export interface GetTimelineRequest {
 	pageSize: number;
 	pageToken: string;
 	pin: string;
+	copy?: Copy;
 }
 
 export interface GetTimelineResponse {
@@ -2337,6 +2355,11 @@ export interface ReportTotals {
 	walkers: string;
 	stepGoalsReached: string;
 	facts: string;
+	packsOpened?: string;
+	copiesIssued?: string;
+	swaps?: string;
+	gifts?: string;
+	placeVisits?: string;
 }
 
 export interface RequestChanges {
@@ -2861,6 +2884,12 @@ export interface WallAnnouncement {
 	text: string;
 }
 
+export interface WallFind {
+	edition: number;
+	number: number;
+	left: number;
+}
+
 export interface WallFriendship {
 	a: number;
 	b: number;
@@ -2882,6 +2911,21 @@ export interface WallPlace {
 	rank: number;
 	friends: string;
 	number: number;
+}
+
+export interface WallRare {
+	anew: boolean;
+	pins: WallRarePin[];
+	finds: WallFind[];
+}
+
+export interface WallRarePin {
+	edition: number;
+	name: string;
+	design?: Design;
+	place: boolean;
+	limit: number;
+	left: number;
 }
 
 export interface WallTotals {
@@ -2926,6 +2970,7 @@ export interface WatchWallResponse {
 	leaders: WallPlace[];
 	walkers?: WallWalkers;
 	announcement?: WallAnnouncement;
+	rare?: WallRare;
 }
 
 export interface WearerNames {
@@ -2958,6 +3003,13 @@ export type LogMedal =
 	| "MEDAL_BRONZE"
 	| "MEDAL_SILVER"
 	| "MEDAL_GOLD";
+
+export type OfferEnding =
+	| "OFFER_ENDING_UNSPECIFIED"
+	| "OFFER_ENDING_DECLINED"
+	| "OFFER_ENDING_WITHDRAWN"
+	| "OFFER_ENDING_COPY_MOVED"
+	| "OFFER_ENDING_NOT_FRIENDS";
 
 export type PinKind =
 	| "PIN_KIND_UNSPECIFIED"
@@ -3012,6 +3064,26 @@ export interface Sport {
 	japanese: string;
 	french: string;
 }
+
+export type TradeRefusal =
+	| "TRADE_REFUSAL_UNSPECIFIED"
+	| "TRADE_REFUSAL_OFF"
+	| "TRADE_REFUSAL_ERASED"
+	| "TRADE_REFUSAL_REPEATED"
+	| "TRADE_REFUSAL_NO_PACK"
+	| "TRADE_REFUSAL_DAILY_LIMIT"
+	| "TRADE_REFUSAL_NO_EDITIONS"
+	| "TRADE_REFUSAL_UNKNOWN_EDITION"
+	| "TRADE_REFUSAL_WRONG_DAY"
+	| "TRADE_REFUSAL_SOLD_OUT"
+	| "TRADE_REFUSAL_NOT_FRIENDS"
+	| "TRADE_REFUSAL_NOT_OWNER"
+	| "TRADE_REFUSAL_OFFER_PENDING"
+	| "TRADE_REFUSAL_TOO_MANY_OFFERS"
+	| "TRADE_REFUSAL_OFFER_ENDED"
+	| "TRADE_REFUSAL_LACKS_WANTED"
+	| "TRADE_REFUSAL_STALE"
+	| "TRADE_REFUSAL_HAS_COPIES";
 
 export interface ZoneOffset {
 	fromSlot: number;

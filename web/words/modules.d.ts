@@ -17,6 +17,15 @@ declare module "*/words/all/announcements.js" {
 	export default words;
 }
 
+declare module "*/words/all/place-sign.js" {
+	const words: Record<string, {
+		"from": Template<"day">;
+		"limit": Template<"n">;
+		"until": Template<"day">;
+	} & Phrases<"call" | "how" | "qr">>;
+	export default words;
+}
+
 declare module "*/words/all/poster.js" {
 	const words: Record<string, {
 		"steps": [string, string, string];
@@ -84,7 +93,7 @@ declare module "*/words/board/attendee-mail.js" {
 
 declare module "*/words/board/console.js" {
 	const words: {
-		"pages": Phrases<"announcements" | "desk" | "guests" | "look" | "mail" | "moderation" | "overview" | "poster" | "print" | "results" | "rules" | "services" | "staff">;
+		"pages": Phrases<"announcements" | "desk" | "guests" | "look" | "mail" | "moderation" | "overview" | "poster" | "print" | "results" | "rules" | "services" | "staff" | "trading">;
 		"stages": Phrases<"after" | "during" | "invite" | "setUp">;
 		"theirChange": Template<"field">;
 		"theirRemoval": Template<"field">;
@@ -416,16 +425,27 @@ declare module "*/words/board/main.js" {
 			"AWARD_GIVEN": Template<"award" | "friends">;
 			"AWARD_REVOKED": Template<"award" | "reason">;
 			"BACKGROUND_CHOSEN": Template<"award">;
+			"COPY_FROM_PACK": Template<"copy">;
+			"COPY_FROM_PLACE": Template<"copy">;
 			"FRIENDSHIP_REVOKED": Template<"reason">;
+			"GIFT_GIVEN": Template<"given">;
+			"GIFT_RECEIVED": Template<"copy">;
+			"OFFER_ENDED": Template<"terms" | "why">;
+			"OFFER_RECEIVED": Template<"terms">;
+			"OFFER_SENT": Template<"terms">;
+			"PACK_REFUSED": Template<"why">;
 			"PIN_RETIRED": Template<"reason">;
 			"STEPS_REPORTED": Template<"steps">;
 			"STEP_GOAL_REACHED": Template<"steps">;
+			"SWAPPED": Template<"copy" | "given">;
 			"TAP_PEER_REFUSED": Template<"refusal">;
 			"TAP_REFUSED": Template<"refusal">;
+			"TRADE_REFUSED": Template<"why">;
+			"VISIT_REFUSED": Template<"edition" | "why">;
 		} & Phrases<"BLOCKED" | "ENDED_BY_BLOCK" | "ENDED_BY_OTHERS_BLOCK" | "ERASED" | "PIN_PAIRED" | "PIN_REGISTERED" | "TAP_ALREADY_FRIENDS" | "TAP_FORMED" | "TAP_MATCHING" | "TAP_PEER_RETIRED" | "TAP_PEER_UNPAIRED" | "TAP_REPEATED" | "TAP_WAITING" | "UNBLOCKED" | "UNFRIENDED" | "UNFRIENDED_BY_OTHER">;
 		"formed": Template<"n">;
 		"friends": Template<"n">;
-		"kinds": Phrases<"" | "EVENT_KIND_AWARD" | "EVENT_KIND_FRIENDSHIP" | "EVENT_KIND_PIN" | "EVENT_KIND_STEPS" | "EVENT_KIND_TAP">;
+		"kinds": Phrases<"" | "EVENT_KIND_AWARD" | "EVENT_KIND_FRIENDSHIP" | "EVENT_KIND_PIN" | "EVENT_KIND_STEPS" | "EVENT_KIND_TAP" | "EVENT_KIND_TRADING">;
 		"matches": Template<"n">;
 		"medals": Phrases<"MEDAL_BRONZE" | "MEDAL_GOLD" | "MEDAL_SILVER">;
 		"moreMatches": Template<"n" | "total">;
@@ -448,6 +468,16 @@ declare module "*/words/board/main.js" {
 		"standings": Phrases<"behind" | "fresh" | "not_serving" | "silent">;
 		"tap": Template<"pin" | "time">;
 		"tapAt": Template<"time">;
+		"trading": {
+			"copy": Template<"name" | "number">;
+			"edition": Template<"id">;
+			"gift": Template<"copy">;
+			"limitedCopy": Template<"limit" | "name" | "number">;
+			"newestFirst": Template<"id">;
+			"owners": Template<"copy">;
+			"swap": Template<"copy" | "edition">;
+			"why": Phrases<"OFFER_ENDING_COPY_MOVED" | "OFFER_ENDING_DECLINED" | "OFFER_ENDING_NOT_FRIENDS" | "OFFER_ENDING_WITHDRAWN" | "TRADE_REFUSAL_DAILY_LIMIT" | "TRADE_REFUSAL_ERASED" | "TRADE_REFUSAL_LACKS_WANTED" | "TRADE_REFUSAL_NOT_FRIENDS" | "TRADE_REFUSAL_NOT_OWNER" | "TRADE_REFUSAL_NO_EDITIONS" | "TRADE_REFUSAL_NO_PACK" | "TRADE_REFUSAL_OFF" | "TRADE_REFUSAL_OFFER_ENDED" | "TRADE_REFUSAL_OFFER_PENDING" | "TRADE_REFUSAL_REPEATED" | "TRADE_REFUSAL_SOLD_OUT" | "TRADE_REFUSAL_TOO_MANY_OFFERS" | "TRADE_REFUSAL_UNKNOWN_EDITION" | "TRADE_REFUSAL_WRONG_DAY">;
+		};
 		"type": Template<"end">;
 		"until": Template<"time">;
 	} & Phrases<"about" | "already" | "award" | "back" | "cancelled" | "changedElsewhere" | "checkByInvitation" | "checkByTimeline" | "close" | "codeQR" | "codeUntilClose" | "copyLink" | "diskFull" | "else" | "erased" | "findFirst" | "forget" | "friendships" | "halves" | "hardware" | "identityChecked" | "joined" | "joinedMeanwhile" | "lastHour" | "localLink" | "lostPhone" | "mailFails" | "mayNotFind" | "more" | "near" | "no" | "noMatch" | "nobody" | "notArrived" | "notFound" | "notJoined" | "notRetired" | "only" | "onlyNear" | "pageFailed" | "parts" | "reason" | "recoverHint" | "refused" | "reinstateHint" | "reissueHint" | "requestExpired" | "retired" | "revoked" | "separator" | "serverFailed" | "showInvitation" | "software" | "steps" | "tapMissing" | "taps" | "timeUnknown" | "timeline" | "title" | "unavailable" | "unknownEvent" | "unnamed" | "unpaired" | "unpairedMeans" | "waiting" | "wanted" | "well" | "who" | "whoByID" | "worn">;
@@ -590,7 +620,7 @@ declare module "*/words/board/print.js" {
 
 declare module "*/words/board/report.js" {
 	const words: {
-		"files": Phrases<"report-days.csv" | "report-friends.csv" | "report-hours.csv" | "report-people.csv" | "report-totals.csv" | "report.html">;
+		"files": Phrases<"report-days.csv" | "report-friends.csv" | "report-hours.csv" | "report-people.csv" | "report-places.csv" | "report-totals.csv" | "report.html">;
 	} & Phrases<"about" | "create" | "names" | "ready" | "title" | "working">;
 	export default words;
 }
@@ -599,7 +629,7 @@ declare module "*/words/board/results.js" {
 	const words: {
 		"audit": {
 			"findings": Template<"all" | "shown">;
-			"kinds": Phrases<"CLONED_KEY">;
+			"kinds": Phrases<"CLONED_KEY" | "WRONG_DAY">;
 			"upTo": Template<"time">;
 			"verdicts": {
 				"broken": [string, string];
@@ -706,6 +736,33 @@ declare module "*/words/board/staff.js" {
 	export default words;
 }
 
+declare module "*/words/board/trading.js" {
+	const words: {
+		"about": Template<"name" | "problem">;
+		"added": Template<"name">;
+		"badCount": Template<"max">;
+		"copies": Template<"n">;
+		"editSeries": Template<"n">;
+		"exists": Template<"name">;
+		"gap": Template<"days">;
+		"issued": Template<"n">;
+		"issuedOf": Template<"issued" | "limit">;
+		"left": Template<"limit" | "n">;
+		"limitRaised": Template<"limit">;
+		"limitTooLow": Template<"issued">;
+		"noPublicURL": Template<"host">;
+		"position": Template<"n" | "series">;
+		"removeAsk": Template<"name">;
+		"replaceAsk": Template<"name">;
+		"seriesNumber": Template<"n">;
+		"setup": {
+			"placesLost": Template<"n">;
+		} & Phrases<"daysMove" | "daysStay" | "hasCopies" | "noDates" | "replace" | "turnOn">;
+		"visits": Template<"n">;
+	} & Phrases<"addPlace" | "addSeries" | "attendees" | "attendeesHint" | "badDay" | "badDays" | "badDesign" | "badName" | "edit" | "everyDay" | "firstDay" | "gone" | "hasCopies" | "isOff" | "isOn" | "language" | "lastDay" | "limit" | "limitFixed" | "localLink" | "name" | "newPlace" | "noCode" | "noName" | "olderReleases" | "packSize" | "packs" | "packsHint" | "packsPerDay" | "pinLimitHint" | "placeDaysHint" | "placeExample" | "placeKept" | "placeLimitHint" | "placeLoss" | "places" | "placesHint" | "print" | "printAll" | "rare" | "remove" | "removePlace" | "removeSeries" | "removed" | "replace" | "replaceCode" | "replaceMeans" | "replaced" | "savePacks" | "series" | "seriesDaysHint" | "seriesHint" | "seriesKept" | "seriesLoss" | "setLimits" | "start" | "startHint" | "startTitle" | "takenName" | "tooMany" | "turnOff" | "turnOn" | "waitingPacks">;
+	export default words;
+}
+
 declare module "*/words/board/winners.js" {
 	const words: {
 		"first": Template<"n">;
@@ -775,7 +832,7 @@ declare module "*/words/companion.js" {
 		};
 		"refuseBy": Template<"date">;
 		"used": Template<"date">;
-		"views": Phrases<"awards" | "connect" | "design" | "friends" | "me" | "recap" | "scan" | "steps" | "tap">;
+		"views": Phrases<"awards" | "connect" | "design" | "friends" | "me" | "recap" | "scan" | "steps" | "tap" | "trade">;
 		"waits": Template<"date">;
 	} & Phrases<"accept" | "addDevice" | "alreadyFriends" | "another" | "anotherMeans" | "asked" | "backToMe" | "block" | "blockAndReport" | "blockAsk" | "blockMeans" | "blocked" | "bluetooth" | "checking" | "close" | "closed" | "code" | "codeNotUsed" | "codeQR" | "connect" | "connectMeans" | "connectTitle" | "copyLink" | "damagedCode" | "damagedOffer" | "data" | "deletedAfterEvent" | "deletedAnyTime" | "deskFinds" | "deskFindsBy" | "devices" | "done" | "download" | "earlierAccount" | "end" | "ended" | "endedMeans" | "erase" | "eraseAsk" | "eraseNow" | "erased" | "erasedMeans" | "export" | "formerFriend" | "goodToKnow" | "hardwarePin" | "haveAccount" | "ignore" | "interrupted" | "joinFirst" | "joinedBefore" | "joinedBeforeHelp" | "keepAccess" | "keepAccount" | "keepContacts" | "link" | "lost" | "lostAsk" | "lostMeans" | "lostNext" | "lostNow" | "more" | "moved" | "myQR" | "needsCode" | "needsConnection" | "newRecoveryLink" | "no" | "noLink" | "nobodyBlocked" | "notACode" | "notNow" | "notYou" | "offline" | "openAccount" | "otherAccount" | "otherPhone" | "ownCode" | "ownOffer" | "pasteLink" | "phonePin" | "phonePinMeans" | "pinAway" | "pinDisconnected" | "pinNear" | "press" | "problem" | "problemTitle" | "proceed" | "received" | "reconnect" | "recovered" | "recoveryFile" | "recoveryLink" | "recoveryLinkMeans" | "refuse" | "remindActs" | "remindCard" | "remindDevice" | "remindLink" | "remove" | "removeAsk" | "removed" | "replaceLink" | "replaceLinkAsk" | "replaceLinkMeans" | "replaceLost" | "retry" | "saveLink" | "scanMe" | "scannedPerson" | "secondInvitation" | "sent" | "sessions" | "shareLink" | "shareTitle" | "showMyQR" | "showName" | "showNameMeans" | "signIn" | "signingIn" | "someone" | "supportID" | "supportIDMeans" | "switchAccount" | "switchAsk" | "switchMeans" | "thisApp" | "thisPhone" | "unavailable" | "unblock" | "useCode" | "usualBrowser" | "welcome" | "worksAnHour" | "worksOnce" | "youBlocked">;
 	export default words;
@@ -952,6 +1009,32 @@ declare module "*/words/start.js" {
 	export default words;
 }
 
+declare module "*/words/trading.js" {
+	const words: {
+		"figure": Template<"n">;
+		"from": Template<"date">;
+		"gaveTo": Template<"name">;
+		"giftFrom": Template<"name">;
+		"gotFrom": Template<"name">;
+		"hasSpare": Template<"name">;
+		"lastMeans": Template<"name">;
+		"left": Template<"all" | "n">;
+		"limited": Template<"n">;
+		"number": Template<"n">;
+		"numberOf": Template<"all" | "n">;
+		"offerFrom": Template<"name">;
+		"offerTo": Template<"name">;
+		"packs": Template<"n">;
+		"packsWait": Template<"n">;
+		"refusals": Phrases<"CLOSED" | "DAILY_LIMIT" | "ERASED" | "LACKS_WANTED" | "NOT_FRIENDS" | "NOT_OWNER" | "NO_EDITIONS" | "NO_PACK" | "OFF" | "OFFER_ENDED" | "OFFER_PENDING" | "REPEATED" | "SOLD_OUT" | "SUSPENDED" | "TOO_MANY_OFFERS" | "UNKNOWN_EDITION" | "WRONG_DAY">;
+		"series": Template<"n">;
+		"swapped": Template<"name">;
+		"tradeWith": Template<"name">;
+		"until": Template<"date">;
+	} & Phrases<"again" | "againMeans" | "atPlace" | "choose" | "complete" | "decline" | "earn" | "earnForTomorrow" | "earned" | "friendHas" | "full" | "gave" | "get" | "gift" | "give" | "giveAway" | "got" | "howToGive" | "inPacks" | "lastAsk" | "lastCopy" | "new" | "noPacks" | "noPin" | "noneLeft" | "offerSwap" | "oldSign" | "onlyFriends" | "onlyRare" | "open" | "openNext" | "opening" | "places" | "rare" | "retrying" | "sendGift" | "signJoin" | "signWaits" | "spare" | "theirSpare" | "theyLack" | "title" | "visited" | "withdraw" | "yourPack">;
+	export default words;
+}
+
 declare module "*/words/waiting.js" {
 	const words: {
 		"awaited": {
@@ -972,6 +1055,8 @@ declare module "*/words/wall.js" {
 	const words: {
 		"friends": Template<"n">;
 		"friendships": Template<"n">;
+		"left": Template<"n">;
+		"leftOf": Template<"all" | "n">;
 		"medals": Phrases<"bronze" | "gold" | "silver">;
 		"met": Template<"a" | "b">;
 		"news": Template<"n">;
@@ -981,7 +1066,7 @@ declare module "*/words/wall.js" {
 		"swaps": Template<"n">;
 		"swapsSoFar": Template<"n">;
 		"won": Phrases<"bronze" | "gold" | "silver">;
-	} & Phrases<"album" | "albumWithTeams" | "away" | "dark" | "honoured" | "invite" | "invited" | "join" | "latest" | "leaders" | "light" | "optIn" | "somebody" | "spark" | "swapped" | "teams" | "title" | "walkers">;
+	} & Phrases<"album" | "albumWithTeams" | "away" | "dark" | "gone" | "honoured" | "invite" | "invited" | "join" | "latest" | "leaders" | "light" | "optIn" | "placeFind" | "rare" | "rareFind" | "somebody" | "spark" | "swapped" | "teams" | "title" | "walkers">;
 	export default words;
 }
 

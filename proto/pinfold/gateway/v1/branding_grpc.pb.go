@@ -28,8 +28,8 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
 // BrandingService lets an organiser save the event's logo, colour, pictures and teams. Each is an item with a name:
-// `logo`, `logo-has-name`, `colour`, `teams`, `picture/ID` for a background, or `team/ID` for a team's picture. A saved
-// item overrides its file in the branding directory until it is reset.
+// `logo`, `logo-has-name`, `colour`, `teams`, `picture/ID` for a background, `team/ID` for a team's picture, or
+// `edition/ID` for a trading pin's. A saved item overrides its file in the branding directory until it is reset.
 type BrandingServiceClient interface {
 	// GetBranding returns the colour and the teams in effect, and the source of each item. It is cheap enough to poll.
 	// `/web/brand.json` has the addresses of the images.
@@ -78,8 +78,8 @@ type BrandingService_SaveBrandingClient = grpc.ClientStreamingClient[SaveBrandin
 // for forward compatibility.
 //
 // BrandingService lets an organiser save the event's logo, colour, pictures and teams. Each is an item with a name:
-// `logo`, `logo-has-name`, `colour`, `teams`, `picture/ID` for a background, or `team/ID` for a team's picture. A saved
-// item overrides its file in the branding directory until it is reset.
+// `logo`, `logo-has-name`, `colour`, `teams`, `picture/ID` for a background, `team/ID` for a team's picture, or
+// `edition/ID` for a trading pin's. A saved item overrides its file in the branding directory until it is reset.
 type BrandingServiceServer interface {
 	// GetBranding returns the colour and the teams in effect, and the source of each item. It is cheap enough to poll.
 	// `/web/brand.json` has the addresses of the images.

@@ -123,6 +123,19 @@ const (
 	EventType_EVENT_TYPE_PIN_PAIRED         EventType = 23
 	EventType_EVENT_TYPE_PIN_RETIRED        EventType = 24
 	EventType_EVENT_TYPE_ERASED             EventType = 25
+	EventType_EVENT_TYPE_COPY_FROM_PACK     EventType = 26
+	EventType_EVENT_TYPE_COPY_FROM_PLACE    EventType = 27
+	EventType_EVENT_TYPE_OFFER_SENT         EventType = 28
+	EventType_EVENT_TYPE_OFFER_RECEIVED     EventType = 29
+	// An offer from or to the wearer ended without a trade.
+	EventType_EVENT_TYPE_OFFER_ENDED   EventType = 30
+	EventType_EVENT_TYPE_SWAPPED       EventType = 31
+	EventType_EVENT_TYPE_GIFT_GIVEN    EventType = 32
+	EventType_EVENT_TYPE_GIFT_RECEIVED EventType = 33
+	EventType_EVENT_TYPE_PACK_REFUSED  EventType = 34
+	EventType_EVENT_TYPE_VISIT_REFUSED EventType = 35
+	// The wearer's offer or answer was refused.
+	EventType_EVENT_TYPE_TRADE_REFUSED EventType = 36
 )
 
 // Enum value maps for EventType.
@@ -154,6 +167,17 @@ var (
 		23: "EVENT_TYPE_PIN_PAIRED",
 		24: "EVENT_TYPE_PIN_RETIRED",
 		25: "EVENT_TYPE_ERASED",
+		26: "EVENT_TYPE_COPY_FROM_PACK",
+		27: "EVENT_TYPE_COPY_FROM_PLACE",
+		28: "EVENT_TYPE_OFFER_SENT",
+		29: "EVENT_TYPE_OFFER_RECEIVED",
+		30: "EVENT_TYPE_OFFER_ENDED",
+		31: "EVENT_TYPE_SWAPPED",
+		32: "EVENT_TYPE_GIFT_GIVEN",
+		33: "EVENT_TYPE_GIFT_RECEIVED",
+		34: "EVENT_TYPE_PACK_REFUSED",
+		35: "EVENT_TYPE_VISIT_REFUSED",
+		36: "EVENT_TYPE_TRADE_REFUSED",
 	}
 	EventType_value = map[string]int32{
 		"EVENT_TYPE_UNSPECIFIED":           0,
@@ -182,6 +206,17 @@ var (
 		"EVENT_TYPE_PIN_PAIRED":            23,
 		"EVENT_TYPE_PIN_RETIRED":           24,
 		"EVENT_TYPE_ERASED":                25,
+		"EVENT_TYPE_COPY_FROM_PACK":        26,
+		"EVENT_TYPE_COPY_FROM_PLACE":       27,
+		"EVENT_TYPE_OFFER_SENT":            28,
+		"EVENT_TYPE_OFFER_RECEIVED":        29,
+		"EVENT_TYPE_OFFER_ENDED":           30,
+		"EVENT_TYPE_SWAPPED":               31,
+		"EVENT_TYPE_GIFT_GIVEN":            32,
+		"EVENT_TYPE_GIFT_RECEIVED":         33,
+		"EVENT_TYPE_PACK_REFUSED":          34,
+		"EVENT_TYPE_VISIT_REFUSED":         35,
+		"EVENT_TYPE_TRADE_REFUSED":         36,
 	}
 )
 
@@ -222,6 +257,8 @@ const (
 	EventKind_EVENT_KIND_STEPS EventKind = 4
 	// A pin was registered, paired or retired, or the wearer was erased.
 	EventKind_EVENT_KIND_PIN EventKind = 5
+	// A pack, a visit, an offer or a trade. A command that the gateway refuses is not in the log, and has no entry.
+	EventKind_EVENT_KIND_TRADING EventKind = 6
 )
 
 // Enum value maps for EventKind.
@@ -233,6 +270,7 @@ var (
 		3: "EVENT_KIND_AWARD",
 		4: "EVENT_KIND_STEPS",
 		5: "EVENT_KIND_PIN",
+		6: "EVENT_KIND_TRADING",
 	}
 	EventKind_value = map[string]int32{
 		"EVENT_KIND_UNSPECIFIED": 0,
@@ -241,6 +279,7 @@ var (
 		"EVENT_KIND_AWARD":       3,
 		"EVENT_KIND_STEPS":       4,
 		"EVENT_KIND_PIN":         5,
+		"EVENT_KIND_TRADING":     6,
 	}
 )
 
@@ -1546,6 +1585,7 @@ type GetTimelineRequest struct {
 	xxx_hidden_PageSize  int32                  `protobuf:"varint,3,opt,name=page_size,json=pageSize,proto3"`
 	xxx_hidden_PageToken string                 `protobuf:"bytes,4,opt,name=page_token,json=pageToken,proto3"`
 	xxx_hidden_Pin       string                 `protobuf:"bytes,5,opt,name=pin,proto3"`
+	xxx_hidden_Copy      *v12.Copy              `protobuf:"bytes,6,opt,name=copy,proto3"`
 	unknownFields        protoimpl.UnknownFields
 	sizeCache            protoimpl.SizeCache
 }
@@ -1610,6 +1650,13 @@ func (x *GetTimelineRequest) GetPin() string {
 	return ""
 }
 
+func (x *GetTimelineRequest) GetCopy() *v12.Copy {
+	if x != nil {
+		return x.xxx_hidden_Copy
+	}
+	return nil
+}
+
 func (x *GetTimelineRequest) SetWearer(v string) {
 	x.xxx_hidden_Wearer = v
 }
@@ -1630,6 +1677,21 @@ func (x *GetTimelineRequest) SetPin(v string) {
 	x.xxx_hidden_Pin = v
 }
 
+func (x *GetTimelineRequest) SetCopy(v *v12.Copy) {
+	x.xxx_hidden_Copy = v
+}
+
+func (x *GetTimelineRequest) HasCopy() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Copy != nil
+}
+
+func (x *GetTimelineRequest) ClearCopy() {
+	x.xxx_hidden_Copy = nil
+}
+
 type GetTimelineRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -1643,6 +1705,9 @@ type GetTimelineRequest_builder struct {
 	PageToken string
 	// A pin id, which selects that pin's wearer. For an unpaired pin, the timeline covers only the pin.
 	Pin string
+	// A trading pin, instead of `wearer` and `pin`. The timeline then has one entry for each of its owners, whose id is in
+	// `other`.
+	Copy *v12.Copy
 }
 
 func (b0 GetTimelineRequest_builder) Build() *GetTimelineRequest {
@@ -1654,6 +1719,7 @@ func (b0 GetTimelineRequest_builder) Build() *GetTimelineRequest {
 	x.xxx_hidden_PageSize = b.PageSize
 	x.xxx_hidden_PageToken = b.PageToken
 	x.xxx_hidden_Pin = b.Pin
+	x.xxx_hidden_Copy = b.Copy
 	return m0
 }
 
@@ -1923,7 +1989,7 @@ type Event_builder struct {
 	Text string
 	// The id of the wearer's pin that was involved. This field may be empty.
 	Pin string
-	// The id of the other wearer in a tap, friendship or block. This field may be empty.
+	// The id of the other wearer in a tap, friendship, block or trade. This field may be empty.
 	Other string
 	// The name of the operator who performed the action, taken from the operator's token. This field may be empty.
 	Operator string
@@ -1954,22 +2020,27 @@ func (b0 Event_builder) Build() *Event {
 
 // EventDetail describes a timeline entry. Fields that do not apply to the entry's type are unset.
 type EventDetail struct {
-	state                 protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Type       EventType              `protobuf:"varint,1,opt,name=type,proto3,enum=pinfold.gateway.v1.EventType"`
-	xxx_hidden_PeerPin    string                 `protobuf:"bytes,2,opt,name=peer_pin,json=peerPin,proto3"`
-	xxx_hidden_Qr         bool                   `protobuf:"varint,3,opt,name=qr,proto3"`
-	xxx_hidden_TappedMs   int64                  `protobuf:"varint,4,opt,name=tapped_ms,json=tappedMs,proto3"`
-	xxx_hidden_Refusal    v12.Refusal            `protobuf:"varint,5,opt,name=refusal,proto3,enum=pinfold.log.v1.Refusal"`
-	xxx_hidden_Retirement v12.Retirement         `protobuf:"varint,6,opt,name=retirement,proto3,enum=pinfold.log.v1.Retirement"`
-	xxx_hidden_Revocation v12.Revocation         `protobuf:"varint,7,opt,name=revocation,proto3,enum=pinfold.log.v1.Revocation"`
-	xxx_hidden_Medal      v12.Medal              `protobuf:"varint,8,opt,name=medal,proto3,enum=pinfold.log.v1.Medal"`
-	xxx_hidden_Background string                 `protobuf:"bytes,9,opt,name=background,proto3"`
-	xxx_hidden_Friends    uint32                 `protobuf:"varint,10,opt,name=friends,proto3"`
-	xxx_hidden_Days       *[]*EventSteps         `protobuf:"bytes,11,rep,name=days,proto3"`
-	xxx_hidden_AddedBy    CodeKind               `protobuf:"varint,12,opt,name=added_by,json=addedBy,proto3,enum=pinfold.gateway.v1.CodeKind"`
-	xxx_hidden_Moved      bool                   `protobuf:"varint,13,opt,name=moved,proto3"`
-	unknownFields         protoimpl.UnknownFields
-	sizeCache             protoimpl.SizeCache
+	state                   protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Type         EventType              `protobuf:"varint,1,opt,name=type,proto3,enum=pinfold.gateway.v1.EventType"`
+	xxx_hidden_PeerPin      string                 `protobuf:"bytes,2,opt,name=peer_pin,json=peerPin,proto3"`
+	xxx_hidden_Qr           bool                   `protobuf:"varint,3,opt,name=qr,proto3"`
+	xxx_hidden_TappedMs     int64                  `protobuf:"varint,4,opt,name=tapped_ms,json=tappedMs,proto3"`
+	xxx_hidden_Refusal      v12.Refusal            `protobuf:"varint,5,opt,name=refusal,proto3,enum=pinfold.log.v1.Refusal"`
+	xxx_hidden_Retirement   v12.Retirement         `protobuf:"varint,6,opt,name=retirement,proto3,enum=pinfold.log.v1.Retirement"`
+	xxx_hidden_Revocation   v12.Revocation         `protobuf:"varint,7,opt,name=revocation,proto3,enum=pinfold.log.v1.Revocation"`
+	xxx_hidden_Medal        v12.Medal              `protobuf:"varint,8,opt,name=medal,proto3,enum=pinfold.log.v1.Medal"`
+	xxx_hidden_Background   string                 `protobuf:"bytes,9,opt,name=background,proto3"`
+	xxx_hidden_Friends      uint32                 `protobuf:"varint,10,opt,name=friends,proto3"`
+	xxx_hidden_Days         *[]*EventSteps         `protobuf:"bytes,11,rep,name=days,proto3"`
+	xxx_hidden_AddedBy      CodeKind               `protobuf:"varint,12,opt,name=added_by,json=addedBy,proto3,enum=pinfold.gateway.v1.CodeKind"`
+	xxx_hidden_Moved        bool                   `protobuf:"varint,13,opt,name=moved,proto3"`
+	xxx_hidden_Copy         *v12.Copy              `protobuf:"bytes,14,opt,name=copy,proto3"`
+	xxx_hidden_Given        *v12.Copy              `protobuf:"bytes,15,opt,name=given,proto3"`
+	xxx_hidden_Edition      uint32                 `protobuf:"varint,16,opt,name=edition,proto3"`
+	xxx_hidden_OfferEnding  v12.OfferEnding        `protobuf:"varint,17,opt,name=offer_ending,json=offerEnding,proto3,enum=pinfold.log.v1.OfferEnding"`
+	xxx_hidden_TradeRefusal v12.TradeRefusal       `protobuf:"varint,18,opt,name=trade_refusal,json=tradeRefusal,proto3,enum=pinfold.log.v1.TradeRefusal"`
+	unknownFields           protoimpl.UnknownFields
+	sizeCache               protoimpl.SizeCache
 }
 
 func (x *EventDetail) Reset() {
@@ -2090,6 +2161,41 @@ func (x *EventDetail) GetMoved() bool {
 	return false
 }
 
+func (x *EventDetail) GetCopy() *v12.Copy {
+	if x != nil {
+		return x.xxx_hidden_Copy
+	}
+	return nil
+}
+
+func (x *EventDetail) GetGiven() *v12.Copy {
+	if x != nil {
+		return x.xxx_hidden_Given
+	}
+	return nil
+}
+
+func (x *EventDetail) GetEdition() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Edition
+	}
+	return 0
+}
+
+func (x *EventDetail) GetOfferEnding() v12.OfferEnding {
+	if x != nil {
+		return x.xxx_hidden_OfferEnding
+	}
+	return v12.OfferEnding(0)
+}
+
+func (x *EventDetail) GetTradeRefusal() v12.TradeRefusal {
+	if x != nil {
+		return x.xxx_hidden_TradeRefusal
+	}
+	return v12.TradeRefusal(0)
+}
+
 func (x *EventDetail) SetType(v EventType) {
 	x.xxx_hidden_Type = v
 }
@@ -2142,6 +2248,48 @@ func (x *EventDetail) SetMoved(v bool) {
 	x.xxx_hidden_Moved = v
 }
 
+func (x *EventDetail) SetCopy(v *v12.Copy) {
+	x.xxx_hidden_Copy = v
+}
+
+func (x *EventDetail) SetGiven(v *v12.Copy) {
+	x.xxx_hidden_Given = v
+}
+
+func (x *EventDetail) SetEdition(v uint32) {
+	x.xxx_hidden_Edition = v
+}
+
+func (x *EventDetail) SetOfferEnding(v v12.OfferEnding) {
+	x.xxx_hidden_OfferEnding = v
+}
+
+func (x *EventDetail) SetTradeRefusal(v v12.TradeRefusal) {
+	x.xxx_hidden_TradeRefusal = v
+}
+
+func (x *EventDetail) HasCopy() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Copy != nil
+}
+
+func (x *EventDetail) HasGiven() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Given != nil
+}
+
+func (x *EventDetail) ClearCopy() {
+	x.xxx_hidden_Copy = nil
+}
+
+func (x *EventDetail) ClearGiven() {
+	x.xxx_hidden_Given = nil
+}
+
 type EventDetail_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -2172,6 +2320,16 @@ type EventDetail_builder struct {
 	AddedBy CodeKind
 	// Whether the pin was paired or retired because the account moved through `MoveService`.
 	Moved bool
+	// The trading pin that the wearer received, or the one in an offer.
+	Copy *v12.Copy
+	// The trading pin that the wearer gave in a swap or as a gift.
+	Given *v12.Copy
+	// The edition that an offer asks for, which is 0 for a gift, or the place of a refused visit.
+	Edition uint32
+	// Why an offer ended without a trade.
+	OfferEnding v12.OfferEnding
+	// Why a pack, a visit, an offer or an answer was refused.
+	TradeRefusal v12.TradeRefusal
 }
 
 func (b0 EventDetail_builder) Build() *EventDetail {
@@ -2191,6 +2349,11 @@ func (b0 EventDetail_builder) Build() *EventDetail {
 	x.xxx_hidden_Days = &b.Days
 	x.xxx_hidden_AddedBy = b.AddedBy
 	x.xxx_hidden_Moved = b.Moved
+	x.xxx_hidden_Copy = b.Copy
+	x.xxx_hidden_Given = b.Given
+	x.xxx_hidden_Edition = b.Edition
+	x.xxx_hidden_OfferEnding = b.OfferEnding
+	x.xxx_hidden_TradeRefusal = b.TradeRefusal
 	return m0
 }
 
@@ -3293,7 +3456,7 @@ var File_pinfold_gateway_v1_operator_proto protoreflect.FileDescriptor
 
 const file_pinfold_gateway_v1_operator_proto_rawDesc = "" +
 	"\n" +
-	"!pinfold/gateway/v1/operator.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a pinfold/gateway/v1/account.proto\x1a pinfold/gateway/v1/gateway.proto\x1a\x18pinfold/log/v1/log.proto\x1a\x1cpinfold/steps/v1/steps.proto\x1a\x18pinfold/tap/v1/tap.proto\"K\n" +
+	"!pinfold/gateway/v1/operator.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a pinfold/gateway/v1/account.proto\x1a pinfold/gateway/v1/gateway.proto\x1a\x18pinfold/log/v1/log.proto\x1a\x1cpinfold/log/v1/trading.proto\x1a\x1cpinfold/steps/v1/steps.proto\x1a\x18pinfold/tap/v1/tap.proto\"K\n" +
 	"\x13RegisterPinsRequest\x124\n" +
 	"\x04pins\x18\x01 \x03(\v2 .pinfold.gateway.v1.RegistrationR\x04pins\"?\n" +
 	"\fRegistration\x12\x10\n" +
@@ -3354,14 +3517,15 @@ const file_pinfold_gateway_v1_operator_proto_rawDesc = "" +
 	"registered\x18\x03 \x01(\x04R\n" +
 	"registered\x12\x16\n" +
 	"\x06paired\x18\x04 \x01(\x04R\x06paired\x12\x18\n" +
-	"\aretired\x18\x05 \x01(\x04R\aretired\"\x93\x01\n" +
+	"\aretired\x18\x05 \x01(\x04R\aretired\"\xbd\x01\n" +
 	"\x12GetTimelineRequest\x12\x16\n" +
 	"\x06wearer\x18\x01 \x01(\tR\x06wearer\x12\x17\n" +
 	"\amin_seq\x18\x02 \x01(\x04R\x06minSeq\x12\x1b\n" +
 	"\tpage_size\x18\x03 \x01(\x05R\bpageSize\x12\x1d\n" +
 	"\n" +
 	"page_token\x18\x04 \x01(\tR\tpageToken\x12\x10\n" +
-	"\x03pin\x18\x05 \x01(\tR\x03pin\"\x82\x01\n" +
+	"\x03pin\x18\x05 \x01(\tR\x03pin\x12(\n" +
+	"\x04copy\x18\x06 \x01(\v2\x14.pinfold.log.v1.CopyR\x04copy\"\x82\x01\n" +
 	"\x13GetTimelineResponse\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x121\n" +
 	"\x06events\x18\x02 \x03(\v2\x19.pinfold.gateway.v1.EventR\x06events\x12&\n" +
@@ -3379,7 +3543,7 @@ const file_pinfold_gateway_v1_operator_proto_rawDesc = "" +
 	"friendship\x18\t \x01(\x04R\n" +
 	"friendship\x127\n" +
 	"\x06detail\x18\n" +
-	" \x01(\v2\x1f.pinfold.gateway.v1.EventDetailR\x06detail\"\x9d\x04\n" +
+	" \x01(\v2\x1f.pinfold.gateway.v1.EventDetailR\x06detail\"\x90\x06\n" +
 	"\vEventDetail\x121\n" +
 	"\x04type\x18\x01 \x01(\x0e2\x1d.pinfold.gateway.v1.EventTypeR\x04type\x12\x19\n" +
 	"\bpeer_pin\x18\x02 \x01(\tR\apeerPin\x12\x0e\n" +
@@ -3400,7 +3564,12 @@ const file_pinfold_gateway_v1_operator_proto_rawDesc = "" +
 	" \x01(\rR\afriends\x122\n" +
 	"\x04days\x18\v \x03(\v2\x1e.pinfold.gateway.v1.EventStepsR\x04days\x127\n" +
 	"\badded_by\x18\f \x01(\x0e2\x1c.pinfold.gateway.v1.CodeKindR\aaddedBy\x12\x14\n" +
-	"\x05moved\x18\r \x01(\bR\x05moved\"4\n" +
+	"\x05moved\x18\r \x01(\bR\x05moved\x12(\n" +
+	"\x04copy\x18\x0e \x01(\v2\x14.pinfold.log.v1.CopyR\x04copy\x12*\n" +
+	"\x05given\x18\x0f \x01(\v2\x14.pinfold.log.v1.CopyR\x05given\x12\x18\n" +
+	"\aedition\x18\x10 \x01(\rR\aedition\x12>\n" +
+	"\foffer_ending\x18\x11 \x01(\x0e2\x1b.pinfold.log.v1.OfferEndingR\vofferEnding\x12A\n" +
+	"\rtrade_refusal\x18\x12 \x01(\x0e2\x1c.pinfold.log.v1.TradeRefusalR\ftradeRefusal\"4\n" +
 	"\n" +
 	"EventSteps\x12\x10\n" +
 	"\x03day\x18\x01 \x01(\tR\x03day\x12\x14\n" +
@@ -3451,7 +3620,7 @@ const file_pinfold_gateway_v1_operator_proto_rawDesc = "" +
 	"\x0eSTANDING_FRESH\x10\x01\x12\x13\n" +
 	"\x0fSTANDING_BEHIND\x10\x02\x12\x18\n" +
 	"\x14STANDING_NOT_SERVING\x10\x03\x12\x13\n" +
-	"\x0fSTANDING_SILENT\x10\x04*\x9f\x06\n" +
+	"\x0fSTANDING_SILENT\x10\x04*\xde\b\n" +
 	"\tEventType\x12\x1a\n" +
 	"\x16EVENT_TYPE_UNSPECIFIED\x10\x00\x12\x19\n" +
 	"\x15EVENT_TYPE_TAP_FORMED\x10\x01\x12\x1a\n" +
@@ -3479,14 +3648,26 @@ const file_pinfold_gateway_v1_operator_proto_rawDesc = "" +
 	"\x19EVENT_TYPE_PIN_REGISTERED\x10\x16\x12\x19\n" +
 	"\x15EVENT_TYPE_PIN_PAIRED\x10\x17\x12\x1a\n" +
 	"\x16EVENT_TYPE_PIN_RETIRED\x10\x18\x12\x15\n" +
-	"\x11EVENT_TYPE_ERASED\x10\x19*\x96\x01\n" +
+	"\x11EVENT_TYPE_ERASED\x10\x19\x12\x1d\n" +
+	"\x19EVENT_TYPE_COPY_FROM_PACK\x10\x1a\x12\x1e\n" +
+	"\x1aEVENT_TYPE_COPY_FROM_PLACE\x10\x1b\x12\x19\n" +
+	"\x15EVENT_TYPE_OFFER_SENT\x10\x1c\x12\x1d\n" +
+	"\x19EVENT_TYPE_OFFER_RECEIVED\x10\x1d\x12\x1a\n" +
+	"\x16EVENT_TYPE_OFFER_ENDED\x10\x1e\x12\x16\n" +
+	"\x12EVENT_TYPE_SWAPPED\x10\x1f\x12\x19\n" +
+	"\x15EVENT_TYPE_GIFT_GIVEN\x10 \x12\x1c\n" +
+	"\x18EVENT_TYPE_GIFT_RECEIVED\x10!\x12\x1b\n" +
+	"\x17EVENT_TYPE_PACK_REFUSED\x10\"\x12\x1c\n" +
+	"\x18EVENT_TYPE_VISIT_REFUSED\x10#\x12\x1c\n" +
+	"\x18EVENT_TYPE_TRADE_REFUSED\x10$*\xae\x01\n" +
 	"\tEventKind\x12\x1a\n" +
 	"\x16EVENT_KIND_UNSPECIFIED\x10\x00\x12\x12\n" +
 	"\x0eEVENT_KIND_TAP\x10\x01\x12\x19\n" +
 	"\x15EVENT_KIND_FRIENDSHIP\x10\x02\x12\x14\n" +
 	"\x10EVENT_KIND_AWARD\x10\x03\x12\x14\n" +
 	"\x10EVENT_KIND_STEPS\x10\x04\x12\x12\n" +
-	"\x0eEVENT_KIND_PIN\x10\x052\xef\v\n" +
+	"\x0eEVENT_KIND_PIN\x10\x05\x12\x16\n" +
+	"\x12EVENT_KIND_TRADING\x10\x062\xef\v\n" +
 	"\x0fOperatorService\x12h\n" +
 	"\fRegisterPins\x12'.pinfold.gateway.v1.RegisterPinsRequest\x1a(.pinfold.gateway.v1.RegisterPinsResponse\"\x05\xa2\x94%\x01\x05\x12e\n" +
 	"\vMakePinCode\x12&.pinfold.gateway.v1.MakePinCodeRequest\x1a'.pinfold.gateway.v1.MakePinCodeResponse\"\x05\xa2\x94%\x01\x05\x12q\n" +
@@ -3549,12 +3730,15 @@ var file_pinfold_gateway_v1_operator_proto_goTypes = []any{
 	(*v11.GetTotalsResponse)(nil),   // 37: pinfold.steps.v1.GetTotalsResponse
 	(*SessionInfo)(nil),             // 38: pinfold.gateway.v1.SessionInfo
 	(v12.PinKind)(0),                // 39: pinfold.log.v1.PinKind
-	(v12.Refusal)(0),                // 40: pinfold.log.v1.Refusal
-	(v12.Retirement)(0),             // 41: pinfold.log.v1.Retirement
-	(v12.Revocation)(0),             // 42: pinfold.log.v1.Revocation
-	(v12.Medal)(0),                  // 43: pinfold.log.v1.Medal
-	(CodeKind)(0),                   // 44: pinfold.gateway.v1.CodeKind
-	(*v12.RulesAdopted)(nil),        // 45: pinfold.log.v1.RulesAdopted
+	(*v12.Copy)(nil),                // 40: pinfold.log.v1.Copy
+	(v12.Refusal)(0),                // 41: pinfold.log.v1.Refusal
+	(v12.Retirement)(0),             // 42: pinfold.log.v1.Retirement
+	(v12.Revocation)(0),             // 43: pinfold.log.v1.Revocation
+	(v12.Medal)(0),                  // 44: pinfold.log.v1.Medal
+	(CodeKind)(0),                   // 45: pinfold.gateway.v1.CodeKind
+	(v12.OfferEnding)(0),            // 46: pinfold.log.v1.OfferEnding
+	(v12.TradeRefusal)(0),           // 47: pinfold.log.v1.TradeRefusal
+	(*v12.RulesAdopted)(nil),        // 48: pinfold.log.v1.RulesAdopted
 }
 var file_pinfold_gateway_v1_operator_proto_depIdxs = []int32{
 	4,  // 0: pinfold.gateway.v1.RegisterPinsRequest.pins:type_name -> pinfold.gateway.v1.Registration
@@ -3566,57 +3750,62 @@ var file_pinfold_gateway_v1_operator_proto_depIdxs = []int32{
 	17, // 6: pinfold.gateway.v1.FoundWearer.pins:type_name -> pinfold.gateway.v1.FoundPin
 	38, // 7: pinfold.gateway.v1.FoundWearer.sessions:type_name -> pinfold.gateway.v1.SessionInfo
 	39, // 8: pinfold.gateway.v1.FoundPin.kind:type_name -> pinfold.log.v1.PinKind
-	20, // 9: pinfold.gateway.v1.GetTimelineResponse.events:type_name -> pinfold.gateway.v1.Event
-	2,  // 10: pinfold.gateway.v1.Event.kind:type_name -> pinfold.gateway.v1.EventKind
-	21, // 11: pinfold.gateway.v1.Event.detail:type_name -> pinfold.gateway.v1.EventDetail
-	1,  // 12: pinfold.gateway.v1.EventDetail.type:type_name -> pinfold.gateway.v1.EventType
-	40, // 13: pinfold.gateway.v1.EventDetail.refusal:type_name -> pinfold.log.v1.Refusal
-	41, // 14: pinfold.gateway.v1.EventDetail.retirement:type_name -> pinfold.log.v1.Retirement
-	42, // 15: pinfold.gateway.v1.EventDetail.revocation:type_name -> pinfold.log.v1.Revocation
-	43, // 16: pinfold.gateway.v1.EventDetail.medal:type_name -> pinfold.log.v1.Medal
-	22, // 17: pinfold.gateway.v1.EventDetail.days:type_name -> pinfold.gateway.v1.EventSteps
-	44, // 18: pinfold.gateway.v1.EventDetail.added_by:type_name -> pinfold.gateway.v1.CodeKind
-	41, // 19: pinfold.gateway.v1.RetirePinRequest.reason:type_name -> pinfold.log.v1.Retirement
-	42, // 20: pinfold.gateway.v1.RevokeFriendshipRequest.reason:type_name -> pinfold.log.v1.Revocation
-	43, // 21: pinfold.gateway.v1.RevokeAwardRequest.medal:type_name -> pinfold.log.v1.Medal
-	42, // 22: pinfold.gateway.v1.RevokeAwardRequest.reason:type_name -> pinfold.log.v1.Revocation
-	45, // 23: pinfold.gateway.v1.GetRulesResponse.rules:type_name -> pinfold.log.v1.RulesAdopted
-	45, // 24: pinfold.gateway.v1.AdoptRulesRequest.rules:type_name -> pinfold.log.v1.RulesAdopted
-	3,  // 25: pinfold.gateway.v1.OperatorService.RegisterPins:input_type -> pinfold.gateway.v1.RegisterPinsRequest
-	6,  // 26: pinfold.gateway.v1.OperatorService.MakePinCode:input_type -> pinfold.gateway.v1.MakePinCodeRequest
-	8,  // 27: pinfold.gateway.v1.OperatorService.MakePairingCode:input_type -> pinfold.gateway.v1.MakePairingCodeRequest
-	11, // 28: pinfold.gateway.v1.OperatorService.GetState:input_type -> pinfold.gateway.v1.GetStateRequest
-	15, // 29: pinfold.gateway.v1.OperatorService.FindWearer:input_type -> pinfold.gateway.v1.FindWearerRequest
-	18, // 30: pinfold.gateway.v1.OperatorService.GetTimeline:input_type -> pinfold.gateway.v1.GetTimelineRequest
-	23, // 31: pinfold.gateway.v1.OperatorService.RetirePin:input_type -> pinfold.gateway.v1.RetirePinRequest
-	24, // 32: pinfold.gateway.v1.OperatorService.EndSessions:input_type -> pinfold.gateway.v1.EndSessionsRequest
-	26, // 33: pinfold.gateway.v1.OperatorService.RevokeFriendship:input_type -> pinfold.gateway.v1.RevokeFriendshipRequest
-	27, // 34: pinfold.gateway.v1.OperatorService.RevokeAward:input_type -> pinfold.gateway.v1.RevokeAwardRequest
-	28, // 35: pinfold.gateway.v1.OperatorService.EraseWearer:input_type -> pinfold.gateway.v1.EraseWearerRequest
-	29, // 36: pinfold.gateway.v1.OperatorService.GetRules:input_type -> pinfold.gateway.v1.GetRulesRequest
-	31, // 37: pinfold.gateway.v1.OperatorService.AdoptRules:input_type -> pinfold.gateway.v1.AdoptRulesRequest
-	32, // 38: pinfold.gateway.v1.OperatorService.CorrectTime:input_type -> pinfold.gateway.v1.CorrectTimeRequest
-	34, // 39: pinfold.gateway.v1.OperatorService.FinishGames:input_type -> pinfold.gateway.v1.FinishGamesRequest
-	5,  // 40: pinfold.gateway.v1.OperatorService.RegisterPins:output_type -> pinfold.gateway.v1.RegisterPinsResponse
-	7,  // 41: pinfold.gateway.v1.OperatorService.MakePinCode:output_type -> pinfold.gateway.v1.MakePinCodeResponse
-	9,  // 42: pinfold.gateway.v1.OperatorService.MakePairingCode:output_type -> pinfold.gateway.v1.MakePairingCodeResponse
-	12, // 43: pinfold.gateway.v1.OperatorService.GetState:output_type -> pinfold.gateway.v1.GetStateResponse
-	16, // 44: pinfold.gateway.v1.OperatorService.FindWearer:output_type -> pinfold.gateway.v1.FoundWearer
-	19, // 45: pinfold.gateway.v1.OperatorService.GetTimeline:output_type -> pinfold.gateway.v1.GetTimelineResponse
-	10, // 46: pinfold.gateway.v1.OperatorService.RetirePin:output_type -> pinfold.gateway.v1.ActResponse
-	25, // 47: pinfold.gateway.v1.OperatorService.EndSessions:output_type -> pinfold.gateway.v1.EndSessionsResponse
-	10, // 48: pinfold.gateway.v1.OperatorService.RevokeFriendship:output_type -> pinfold.gateway.v1.ActResponse
-	10, // 49: pinfold.gateway.v1.OperatorService.RevokeAward:output_type -> pinfold.gateway.v1.ActResponse
-	10, // 50: pinfold.gateway.v1.OperatorService.EraseWearer:output_type -> pinfold.gateway.v1.ActResponse
-	30, // 51: pinfold.gateway.v1.OperatorService.GetRules:output_type -> pinfold.gateway.v1.GetRulesResponse
-	10, // 52: pinfold.gateway.v1.OperatorService.AdoptRules:output_type -> pinfold.gateway.v1.ActResponse
-	33, // 53: pinfold.gateway.v1.OperatorService.CorrectTime:output_type -> pinfold.gateway.v1.CorrectTimeResponse
-	35, // 54: pinfold.gateway.v1.OperatorService.FinishGames:output_type -> pinfold.gateway.v1.FinishGamesResponse
-	40, // [40:55] is the sub-list for method output_type
-	25, // [25:40] is the sub-list for method input_type
-	25, // [25:25] is the sub-list for extension type_name
-	25, // [25:25] is the sub-list for extension extendee
-	0,  // [0:25] is the sub-list for field type_name
+	40, // 9: pinfold.gateway.v1.GetTimelineRequest.copy:type_name -> pinfold.log.v1.Copy
+	20, // 10: pinfold.gateway.v1.GetTimelineResponse.events:type_name -> pinfold.gateway.v1.Event
+	2,  // 11: pinfold.gateway.v1.Event.kind:type_name -> pinfold.gateway.v1.EventKind
+	21, // 12: pinfold.gateway.v1.Event.detail:type_name -> pinfold.gateway.v1.EventDetail
+	1,  // 13: pinfold.gateway.v1.EventDetail.type:type_name -> pinfold.gateway.v1.EventType
+	41, // 14: pinfold.gateway.v1.EventDetail.refusal:type_name -> pinfold.log.v1.Refusal
+	42, // 15: pinfold.gateway.v1.EventDetail.retirement:type_name -> pinfold.log.v1.Retirement
+	43, // 16: pinfold.gateway.v1.EventDetail.revocation:type_name -> pinfold.log.v1.Revocation
+	44, // 17: pinfold.gateway.v1.EventDetail.medal:type_name -> pinfold.log.v1.Medal
+	22, // 18: pinfold.gateway.v1.EventDetail.days:type_name -> pinfold.gateway.v1.EventSteps
+	45, // 19: pinfold.gateway.v1.EventDetail.added_by:type_name -> pinfold.gateway.v1.CodeKind
+	40, // 20: pinfold.gateway.v1.EventDetail.copy:type_name -> pinfold.log.v1.Copy
+	40, // 21: pinfold.gateway.v1.EventDetail.given:type_name -> pinfold.log.v1.Copy
+	46, // 22: pinfold.gateway.v1.EventDetail.offer_ending:type_name -> pinfold.log.v1.OfferEnding
+	47, // 23: pinfold.gateway.v1.EventDetail.trade_refusal:type_name -> pinfold.log.v1.TradeRefusal
+	42, // 24: pinfold.gateway.v1.RetirePinRequest.reason:type_name -> pinfold.log.v1.Retirement
+	43, // 25: pinfold.gateway.v1.RevokeFriendshipRequest.reason:type_name -> pinfold.log.v1.Revocation
+	44, // 26: pinfold.gateway.v1.RevokeAwardRequest.medal:type_name -> pinfold.log.v1.Medal
+	43, // 27: pinfold.gateway.v1.RevokeAwardRequest.reason:type_name -> pinfold.log.v1.Revocation
+	48, // 28: pinfold.gateway.v1.GetRulesResponse.rules:type_name -> pinfold.log.v1.RulesAdopted
+	48, // 29: pinfold.gateway.v1.AdoptRulesRequest.rules:type_name -> pinfold.log.v1.RulesAdopted
+	3,  // 30: pinfold.gateway.v1.OperatorService.RegisterPins:input_type -> pinfold.gateway.v1.RegisterPinsRequest
+	6,  // 31: pinfold.gateway.v1.OperatorService.MakePinCode:input_type -> pinfold.gateway.v1.MakePinCodeRequest
+	8,  // 32: pinfold.gateway.v1.OperatorService.MakePairingCode:input_type -> pinfold.gateway.v1.MakePairingCodeRequest
+	11, // 33: pinfold.gateway.v1.OperatorService.GetState:input_type -> pinfold.gateway.v1.GetStateRequest
+	15, // 34: pinfold.gateway.v1.OperatorService.FindWearer:input_type -> pinfold.gateway.v1.FindWearerRequest
+	18, // 35: pinfold.gateway.v1.OperatorService.GetTimeline:input_type -> pinfold.gateway.v1.GetTimelineRequest
+	23, // 36: pinfold.gateway.v1.OperatorService.RetirePin:input_type -> pinfold.gateway.v1.RetirePinRequest
+	24, // 37: pinfold.gateway.v1.OperatorService.EndSessions:input_type -> pinfold.gateway.v1.EndSessionsRequest
+	26, // 38: pinfold.gateway.v1.OperatorService.RevokeFriendship:input_type -> pinfold.gateway.v1.RevokeFriendshipRequest
+	27, // 39: pinfold.gateway.v1.OperatorService.RevokeAward:input_type -> pinfold.gateway.v1.RevokeAwardRequest
+	28, // 40: pinfold.gateway.v1.OperatorService.EraseWearer:input_type -> pinfold.gateway.v1.EraseWearerRequest
+	29, // 41: pinfold.gateway.v1.OperatorService.GetRules:input_type -> pinfold.gateway.v1.GetRulesRequest
+	31, // 42: pinfold.gateway.v1.OperatorService.AdoptRules:input_type -> pinfold.gateway.v1.AdoptRulesRequest
+	32, // 43: pinfold.gateway.v1.OperatorService.CorrectTime:input_type -> pinfold.gateway.v1.CorrectTimeRequest
+	34, // 44: pinfold.gateway.v1.OperatorService.FinishGames:input_type -> pinfold.gateway.v1.FinishGamesRequest
+	5,  // 45: pinfold.gateway.v1.OperatorService.RegisterPins:output_type -> pinfold.gateway.v1.RegisterPinsResponse
+	7,  // 46: pinfold.gateway.v1.OperatorService.MakePinCode:output_type -> pinfold.gateway.v1.MakePinCodeResponse
+	9,  // 47: pinfold.gateway.v1.OperatorService.MakePairingCode:output_type -> pinfold.gateway.v1.MakePairingCodeResponse
+	12, // 48: pinfold.gateway.v1.OperatorService.GetState:output_type -> pinfold.gateway.v1.GetStateResponse
+	16, // 49: pinfold.gateway.v1.OperatorService.FindWearer:output_type -> pinfold.gateway.v1.FoundWearer
+	19, // 50: pinfold.gateway.v1.OperatorService.GetTimeline:output_type -> pinfold.gateway.v1.GetTimelineResponse
+	10, // 51: pinfold.gateway.v1.OperatorService.RetirePin:output_type -> pinfold.gateway.v1.ActResponse
+	25, // 52: pinfold.gateway.v1.OperatorService.EndSessions:output_type -> pinfold.gateway.v1.EndSessionsResponse
+	10, // 53: pinfold.gateway.v1.OperatorService.RevokeFriendship:output_type -> pinfold.gateway.v1.ActResponse
+	10, // 54: pinfold.gateway.v1.OperatorService.RevokeAward:output_type -> pinfold.gateway.v1.ActResponse
+	10, // 55: pinfold.gateway.v1.OperatorService.EraseWearer:output_type -> pinfold.gateway.v1.ActResponse
+	30, // 56: pinfold.gateway.v1.OperatorService.GetRules:output_type -> pinfold.gateway.v1.GetRulesResponse
+	10, // 57: pinfold.gateway.v1.OperatorService.AdoptRules:output_type -> pinfold.gateway.v1.ActResponse
+	33, // 58: pinfold.gateway.v1.OperatorService.CorrectTime:output_type -> pinfold.gateway.v1.CorrectTimeResponse
+	35, // 59: pinfold.gateway.v1.OperatorService.FinishGames:output_type -> pinfold.gateway.v1.FinishGamesResponse
+	45, // [45:60] is the sub-list for method output_type
+	30, // [30:45] is the sub-list for method input_type
+	30, // [30:30] is the sub-list for extension type_name
+	30, // [30:30] is the sub-list for extension extendee
+	0,  // [0:30] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_operator_proto_init() }

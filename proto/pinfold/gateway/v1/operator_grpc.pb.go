@@ -55,7 +55,8 @@ type OperatorServiceClient interface {
 	// sessions and friend count.
 	FindWearer(ctx context.Context, in *FindWearerRequest, opts ...grpc.CallOption) (*FoundWearer, error)
 	// GetTimeline returns a wearer's history from the log, newest first. The history covers taps, pairings, awards,
-	// background choices, and other actions by the wearer or an operator. The entry for a tap includes the tap's outcome.
+	// background choices, trading, and other actions by the wearer or an operator. The entry for a tap includes the tap's
+	// outcome.
 	GetTimeline(ctx context.Context, in *GetTimelineRequest, opts ...grpc.CallOption) (*GetTimelineResponse, error)
 	// RetirePin permanently retires a pin and ends the sessions that it opened. The call is idempotent.
 	RetirePin(ctx context.Context, in *RetirePinRequest, opts ...grpc.CallOption) (*ActResponse, error)
@@ -260,7 +261,8 @@ type OperatorServiceServer interface {
 	// sessions and friend count.
 	FindWearer(context.Context, *FindWearerRequest) (*FoundWearer, error)
 	// GetTimeline returns a wearer's history from the log, newest first. The history covers taps, pairings, awards,
-	// background choices, and other actions by the wearer or an operator. The entry for a tap includes the tap's outcome.
+	// background choices, trading, and other actions by the wearer or an operator. The entry for a tap includes the tap's
+	// outcome.
 	GetTimeline(context.Context, *GetTimelineRequest) (*GetTimelineResponse, error)
 	// RetirePin permanently retires a pin and ends the sessions that it opened. The call is idempotent.
 	RetirePin(context.Context, *RetirePinRequest) (*ActResponse, error)

@@ -489,6 +489,13 @@ type ReportTotals struct {
 	xxx_hidden_Walkers             uint64                 `protobuf:"varint,15,opt,name=walkers,proto3"`
 	xxx_hidden_StepGoalsReached    uint64                 `protobuf:"varint,16,opt,name=step_goals_reached,json=stepGoalsReached,proto3"`
 	xxx_hidden_Facts               uint64                 `protobuf:"varint,17,opt,name=facts,proto3"`
+	xxx_hidden_PacksOpened         uint64                 `protobuf:"varint,18,opt,name=packs_opened,json=packsOpened,proto3,oneof"`
+	xxx_hidden_CopiesIssued        uint64                 `protobuf:"varint,19,opt,name=copies_issued,json=copiesIssued,proto3,oneof"`
+	xxx_hidden_Swaps               uint64                 `protobuf:"varint,20,opt,name=swaps,proto3,oneof"`
+	xxx_hidden_Gifts               uint64                 `protobuf:"varint,21,opt,name=gifts,proto3,oneof"`
+	xxx_hidden_PlaceVisits         uint64                 `protobuf:"varint,22,opt,name=place_visits,json=placeVisits,proto3,oneof"`
+	XXX_raceDetectHookData         protoimpl.RaceDetectHookData
+	XXX_presence                   [1]uint32
 	unknownFields                  protoimpl.UnknownFields
 	sizeCache                      protoimpl.SizeCache
 }
@@ -637,6 +644,41 @@ func (x *ReportTotals) GetFacts() uint64 {
 	return 0
 }
 
+func (x *ReportTotals) GetPacksOpened() uint64 {
+	if x != nil {
+		return x.xxx_hidden_PacksOpened
+	}
+	return 0
+}
+
+func (x *ReportTotals) GetCopiesIssued() uint64 {
+	if x != nil {
+		return x.xxx_hidden_CopiesIssued
+	}
+	return 0
+}
+
+func (x *ReportTotals) GetSwaps() uint64 {
+	if x != nil {
+		return x.xxx_hidden_Swaps
+	}
+	return 0
+}
+
+func (x *ReportTotals) GetGifts() uint64 {
+	if x != nil {
+		return x.xxx_hidden_Gifts
+	}
+	return 0
+}
+
+func (x *ReportTotals) GetPlaceVisits() uint64 {
+	if x != nil {
+		return x.xxx_hidden_PlaceVisits
+	}
+	return 0
+}
+
 func (x *ReportTotals) SetInvited(v uint64) {
 	x.xxx_hidden_Invited = v
 }
@@ -705,6 +747,91 @@ func (x *ReportTotals) SetFacts(v uint64) {
 	x.xxx_hidden_Facts = v
 }
 
+func (x *ReportTotals) SetPacksOpened(v uint64) {
+	x.xxx_hidden_PacksOpened = v
+	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 17, 22)
+}
+
+func (x *ReportTotals) SetCopiesIssued(v uint64) {
+	x.xxx_hidden_CopiesIssued = v
+	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 18, 22)
+}
+
+func (x *ReportTotals) SetSwaps(v uint64) {
+	x.xxx_hidden_Swaps = v
+	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 19, 22)
+}
+
+func (x *ReportTotals) SetGifts(v uint64) {
+	x.xxx_hidden_Gifts = v
+	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 20, 22)
+}
+
+func (x *ReportTotals) SetPlaceVisits(v uint64) {
+	x.xxx_hidden_PlaceVisits = v
+	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 21, 22)
+}
+
+func (x *ReportTotals) HasPacksOpened() bool {
+	if x == nil {
+		return false
+	}
+	return protoimpl.X.Present(&(x.XXX_presence[0]), 17)
+}
+
+func (x *ReportTotals) HasCopiesIssued() bool {
+	if x == nil {
+		return false
+	}
+	return protoimpl.X.Present(&(x.XXX_presence[0]), 18)
+}
+
+func (x *ReportTotals) HasSwaps() bool {
+	if x == nil {
+		return false
+	}
+	return protoimpl.X.Present(&(x.XXX_presence[0]), 19)
+}
+
+func (x *ReportTotals) HasGifts() bool {
+	if x == nil {
+		return false
+	}
+	return protoimpl.X.Present(&(x.XXX_presence[0]), 20)
+}
+
+func (x *ReportTotals) HasPlaceVisits() bool {
+	if x == nil {
+		return false
+	}
+	return protoimpl.X.Present(&(x.XXX_presence[0]), 21)
+}
+
+func (x *ReportTotals) ClearPacksOpened() {
+	protoimpl.X.ClearPresent(&(x.XXX_presence[0]), 17)
+	x.xxx_hidden_PacksOpened = 0
+}
+
+func (x *ReportTotals) ClearCopiesIssued() {
+	protoimpl.X.ClearPresent(&(x.XXX_presence[0]), 18)
+	x.xxx_hidden_CopiesIssued = 0
+}
+
+func (x *ReportTotals) ClearSwaps() {
+	protoimpl.X.ClearPresent(&(x.XXX_presence[0]), 19)
+	x.xxx_hidden_Swaps = 0
+}
+
+func (x *ReportTotals) ClearGifts() {
+	protoimpl.X.ClearPresent(&(x.XXX_presence[0]), 20)
+	x.xxx_hidden_Gifts = 0
+}
+
+func (x *ReportTotals) ClearPlaceVisits() {
+	protoimpl.X.ClearPresent(&(x.XXX_presence[0]), 21)
+	x.xxx_hidden_PlaceVisits = 0
+}
+
 type ReportTotals_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -742,6 +869,17 @@ type ReportTotals_builder struct {
 	StepGoalsReached uint64
 	// The number of facts that the report covers, from the start of the log.
 	Facts uint64
+	// The number of packs opened. This field and the following ones are absent if trading was never turned on.
+	PacksOpened *uint64
+	// The number of trading pins that packs and places issued.
+	CopiesIssued *uint64
+	// The number of trades of one pin for another.
+	Swaps *uint64
+	// The number of trading pins that were given away.
+	Gifts *uint64
+	// The number of wearers who scanned a place's sign, summed over all places. It includes those who came after the last
+	// copy was gone.
+	PlaceVisits *uint64
 }
 
 func (b0 ReportTotals_builder) Build() *ReportTotals {
@@ -765,6 +903,26 @@ func (b0 ReportTotals_builder) Build() *ReportTotals {
 	x.xxx_hidden_Walkers = b.Walkers
 	x.xxx_hidden_StepGoalsReached = b.StepGoalsReached
 	x.xxx_hidden_Facts = b.Facts
+	if b.PacksOpened != nil {
+		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 17, 22)
+		x.xxx_hidden_PacksOpened = *b.PacksOpened
+	}
+	if b.CopiesIssued != nil {
+		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 18, 22)
+		x.xxx_hidden_CopiesIssued = *b.CopiesIssued
+	}
+	if b.Swaps != nil {
+		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 19, 22)
+		x.xxx_hidden_Swaps = *b.Swaps
+	}
+	if b.Gifts != nil {
+		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 20, 22)
+		x.xxx_hidden_Gifts = *b.Gifts
+	}
+	if b.PlaceVisits != nil {
+		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 21, 22)
+		x.xxx_hidden_PlaceVisits = *b.PlaceVisits
+	}
 	return m0
 }
 
@@ -786,7 +944,7 @@ const file_pinfold_gateway_v1_report_proto_rawDesc = "" +
 	"\x05facts\x18\x02 \x01(\x04R\x05facts\";\n" +
 	"\vReportChunk\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
-	"\acontent\x18\x02 \x01(\fR\acontent\"\x91\x05\n" +
+	"\acontent\x18\x02 \x01(\fR\acontent\"\x89\a\n" +
 	"\fReportTotals\x12\x18\n" +
 	"\ainvited\x18\x01 \x01(\x04R\ainvited\x120\n" +
 	"\x14joined_by_invitation\x18\x02 \x01(\x04R\x12joinedByInvitation\x12\x16\n" +
@@ -805,7 +963,17 @@ const file_pinfold_gateway_v1_report_proto_rawDesc = "" +
 	"\x05steps\x18\x0e \x01(\x04R\x05steps\x12\x18\n" +
 	"\awalkers\x18\x0f \x01(\x04R\awalkers\x12,\n" +
 	"\x12step_goals_reached\x18\x10 \x01(\x04R\x10stepGoalsReached\x12\x14\n" +
-	"\x05facts\x18\x11 \x01(\x04R\x05facts2y\n" +
+	"\x05facts\x18\x11 \x01(\x04R\x05facts\x12&\n" +
+	"\fpacks_opened\x18\x12 \x01(\x04H\x00R\vpacksOpened\x88\x01\x01\x12(\n" +
+	"\rcopies_issued\x18\x13 \x01(\x04H\x01R\fcopiesIssued\x88\x01\x01\x12\x19\n" +
+	"\x05swaps\x18\x14 \x01(\x04H\x02R\x05swaps\x88\x01\x01\x12\x19\n" +
+	"\x05gifts\x18\x15 \x01(\x04H\x03R\x05gifts\x88\x01\x01\x12&\n" +
+	"\fplace_visits\x18\x16 \x01(\x04H\x04R\vplaceVisits\x88\x01\x01B\x0f\n" +
+	"\r_packs_openedB\x10\n" +
+	"\x0e_copies_issuedB\b\n" +
+	"\x06_swapsB\b\n" +
+	"\x06_giftsB\x0f\n" +
+	"\r_place_visits2y\n" +
 	"\rReportService\x12h\n" +
 	"\vBuildReport\x12&.pinfold.gateway.v1.BuildReportRequest\x1a'.pinfold.gateway.v1.BuildReportResponse\"\x06\xa2\x94%\x02\a\b0\x01B,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
 
@@ -840,6 +1008,7 @@ func file_pinfold_gateway_v1_report_proto_init() {
 		(*buildReportResponse_Chunk)(nil),
 		(*buildReportResponse_Totals)(nil),
 	}
+	file_pinfold_gateway_v1_report_proto_msgTypes[4].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

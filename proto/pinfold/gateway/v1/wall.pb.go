@@ -81,6 +81,7 @@ type WatchWallResponse struct {
 	xxx_hidden_Leaders      *[]*WallPlace          `protobuf:"bytes,9,rep,name=leaders,proto3"`
 	xxx_hidden_Walkers      *WallWalkers           `protobuf:"bytes,10,opt,name=walkers,proto3"`
 	xxx_hidden_Announcement *WallAnnouncement      `protobuf:"bytes,11,opt,name=announcement,proto3"`
+	xxx_hidden_Rare         *WallRare              `protobuf:"bytes,12,opt,name=rare,proto3"`
 	unknownFields           protoimpl.UnknownFields
 	sizeCache               protoimpl.SizeCache
 }
@@ -195,6 +196,13 @@ func (x *WatchWallResponse) GetAnnouncement() *WallAnnouncement {
 	return nil
 }
 
+func (x *WatchWallResponse) GetRare() *WallRare {
+	if x != nil {
+		return x.xxx_hidden_Rare
+	}
+	return nil
+}
+
 func (x *WatchWallResponse) SetTime(v int64) {
 	x.xxx_hidden_Time = v
 }
@@ -239,6 +247,10 @@ func (x *WatchWallResponse) SetAnnouncement(v *WallAnnouncement) {
 	x.xxx_hidden_Announcement = v
 }
 
+func (x *WatchWallResponse) SetRare(v *WallRare) {
+	x.xxx_hidden_Rare = v
+}
+
 func (x *WatchWallResponse) HasTotals() bool {
 	if x == nil {
 		return false
@@ -260,6 +272,13 @@ func (x *WatchWallResponse) HasAnnouncement() bool {
 	return x.xxx_hidden_Announcement != nil
 }
 
+func (x *WatchWallResponse) HasRare() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Rare != nil
+}
+
 func (x *WatchWallResponse) ClearTotals() {
 	x.xxx_hidden_Totals = nil
 }
@@ -270,6 +289,10 @@ func (x *WatchWallResponse) ClearWalkers() {
 
 func (x *WatchWallResponse) ClearAnnouncement() {
 	x.xxx_hidden_Announcement = nil
+}
+
+func (x *WatchWallResponse) ClearRare() {
+	x.xxx_hidden_Rare = nil
 }
 
 type WatchWallResponse_builder struct {
@@ -301,6 +324,8 @@ type WatchWallResponse_builder struct {
 	Walkers *WallWalkers
 	// The organiser's announcement. This field is absent if it did not change, and is always absent in recorded replays.
 	Announcement *WallAnnouncement
+	// Rare trading pins. This field is absent if they did not change, and is always absent in recorded replays.
+	Rare *WallRare
 }
 
 func (b0 WatchWallResponse_builder) Build() *WatchWallResponse {
@@ -318,6 +343,338 @@ func (b0 WatchWallResponse_builder) Build() *WatchWallResponse {
 	x.xxx_hidden_Leaders = &b.Leaders
 	x.xxx_hidden_Walkers = b.Walkers
 	x.xxx_hidden_Announcement = b.Announcement
+	x.xxx_hidden_Rare = b.Rare
+	return m0
+}
+
+// WallRare updates the limited editions that packs and places issue today. There are none while trading is off, or
+// after closing.
+type WallRare struct {
+	state            protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Anew  bool                   `protobuf:"varint,1,opt,name=anew,proto3"`
+	xxx_hidden_Pins  *[]*WallRarePin        `protobuf:"bytes,2,rep,name=pins,proto3"`
+	xxx_hidden_Finds *[]*WallFind           `protobuf:"bytes,3,rep,name=finds,proto3"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
+}
+
+func (x *WallRare) Reset() {
+	*x = WallRare{}
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *WallRare) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*WallRare) ProtoMessage() {}
+
+func (x *WallRare) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *WallRare) GetAnew() bool {
+	if x != nil {
+		return x.xxx_hidden_Anew
+	}
+	return false
+}
+
+func (x *WallRare) GetPins() []*WallRarePin {
+	if x != nil {
+		if x.xxx_hidden_Pins != nil {
+			return *x.xxx_hidden_Pins
+		}
+	}
+	return nil
+}
+
+func (x *WallRare) GetFinds() []*WallFind {
+	if x != nil {
+		if x.xxx_hidden_Finds != nil {
+			return *x.xxx_hidden_Finds
+		}
+	}
+	return nil
+}
+
+func (x *WallRare) SetAnew(v bool) {
+	x.xxx_hidden_Anew = v
+}
+
+func (x *WallRare) SetPins(v []*WallRarePin) {
+	x.xxx_hidden_Pins = &v
+}
+
+func (x *WallRare) SetFinds(v []*WallFind) {
+	x.xxx_hidden_Finds = &v
+}
+
+type WallRare_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// If true, replace the list with `pins` before applying `finds`. An update with `WatchWallResponse.anew` also clears
+	// the list.
+	Anew bool
+	// The new list.
+	Pins []*WallRarePin
+	// At most one find for each edition, however many copies were issued. The current wall at the start of a stream has
+	// none.
+	Finds []*WallFind
+}
+
+func (b0 WallRare_builder) Build() *WallRare {
+	m0 := &WallRare{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Anew = b.Anew
+	x.xxx_hidden_Pins = &b.Pins
+	x.xxx_hidden_Finds = &b.Finds
+	return m0
+}
+
+// WallRarePin is a limited edition of trading pin.
+type WallRarePin struct {
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Edition uint32                 `protobuf:"varint,1,opt,name=edition,proto3"`
+	xxx_hidden_Name    string                 `protobuf:"bytes,2,opt,name=name,proto3"`
+	xxx_hidden_Design  *v1.Design             `protobuf:"bytes,3,opt,name=design,proto3"`
+	xxx_hidden_Place   bool                   `protobuf:"varint,4,opt,name=place,proto3"`
+	xxx_hidden_Limit   uint32                 `protobuf:"varint,5,opt,name=limit,proto3"`
+	xxx_hidden_Left    uint32                 `protobuf:"varint,6,opt,name=left,proto3"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *WallRarePin) Reset() {
+	*x = WallRarePin{}
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *WallRarePin) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*WallRarePin) ProtoMessage() {}
+
+func (x *WallRarePin) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *WallRarePin) GetEdition() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Edition
+	}
+	return 0
+}
+
+func (x *WallRarePin) GetName() string {
+	if x != nil {
+		return x.xxx_hidden_Name
+	}
+	return ""
+}
+
+func (x *WallRarePin) GetDesign() *v1.Design {
+	if x != nil {
+		return x.xxx_hidden_Design
+	}
+	return nil
+}
+
+func (x *WallRarePin) GetPlace() bool {
+	if x != nil {
+		return x.xxx_hidden_Place
+	}
+	return false
+}
+
+func (x *WallRarePin) GetLimit() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Limit
+	}
+	return 0
+}
+
+func (x *WallRarePin) GetLeft() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Left
+	}
+	return 0
+}
+
+func (x *WallRarePin) SetEdition(v uint32) {
+	x.xxx_hidden_Edition = v
+}
+
+func (x *WallRarePin) SetName(v string) {
+	x.xxx_hidden_Name = v
+}
+
+func (x *WallRarePin) SetDesign(v *v1.Design) {
+	x.xxx_hidden_Design = v
+}
+
+func (x *WallRarePin) SetPlace(v bool) {
+	x.xxx_hidden_Place = v
+}
+
+func (x *WallRarePin) SetLimit(v uint32) {
+	x.xxx_hidden_Limit = v
+}
+
+func (x *WallRarePin) SetLeft(v uint32) {
+	x.xxx_hidden_Left = v
+}
+
+func (x *WallRarePin) HasDesign() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Design != nil
+}
+
+func (x *WallRarePin) ClearDesign() {
+	x.xxx_hidden_Design = nil
+}
+
+type WallRarePin_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The edition's id.
+	Edition uint32
+	// The name of the pin or the place. If it is empty, show the name of the design's motif.
+	Name string
+	// The five basic parts.
+	Design *v1.Design
+	// Whether the pin comes from a place's sign instead of a pack.
+	Place bool
+	// The number of copies.
+	Limit uint32
+	// The copies left, including those whose finds are still delayed.
+	Left uint32
+}
+
+func (b0 WallRarePin_builder) Build() *WallRarePin {
+	m0 := &WallRarePin{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Edition = b.Edition
+	x.xxx_hidden_Name = b.Name
+	x.xxx_hidden_Design = b.Design
+	x.xxx_hidden_Place = b.Place
+	x.xxx_hidden_Limit = b.Limit
+	x.xxx_hidden_Left = b.Left
+	return m0
+}
+
+// WallFind reports new copies of a limited edition. It names a finder only for a pin from a pack, and only if their
+// card has `pin_on_wall` set. An anonymous find is delayed by 30 to 90 seconds.
+type WallFind struct {
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Edition uint32                 `protobuf:"varint,1,opt,name=edition,proto3"`
+	xxx_hidden_Number  uint32                 `protobuf:"varint,2,opt,name=number,proto3"`
+	xxx_hidden_Left    uint32                 `protobuf:"varint,3,opt,name=left,proto3"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *WallFind) Reset() {
+	*x = WallFind{}
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *WallFind) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*WallFind) ProtoMessage() {}
+
+func (x *WallFind) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *WallFind) GetEdition() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Edition
+	}
+	return 0
+}
+
+func (x *WallFind) GetNumber() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Number
+	}
+	return 0
+}
+
+func (x *WallFind) GetLeft() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Left
+	}
+	return 0
+}
+
+func (x *WallFind) SetEdition(v uint32) {
+	x.xxx_hidden_Edition = v
+}
+
+func (x *WallFind) SetNumber(v uint32) {
+	x.xxx_hidden_Number = v
+}
+
+func (x *WallFind) SetLeft(v uint32) {
+	x.xxx_hidden_Left = v
+}
+
+type WallFind_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The edition's id.
+	Edition uint32
+	// The finder's `WallPerson.number`, or 0 if the find is anonymous.
+	Number uint32
+	// The new value of `WallRarePin.left`.
+	Left uint32
+}
+
+func (b0 WallFind_builder) Build() *WallFind {
+	m0 := &WallFind{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Edition = b.Edition
+	x.xxx_hidden_Number = b.Number
+	x.xxx_hidden_Left = b.Left
 	return m0
 }
 
@@ -331,7 +688,7 @@ type WallAnnouncement struct {
 
 func (x *WallAnnouncement) Reset() {
 	*x = WallAnnouncement{}
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[2]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -343,7 +700,7 @@ func (x *WallAnnouncement) String() string {
 func (*WallAnnouncement) ProtoMessage() {}
 
 func (x *WallAnnouncement) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[2]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -397,7 +754,7 @@ type WallPerson struct {
 
 func (x *WallPerson) Reset() {
 	*x = WallPerson{}
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[3]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -409,7 +766,7 @@ func (x *WallPerson) String() string {
 func (*WallPerson) ProtoMessage() {}
 
 func (x *WallPerson) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[3]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -569,7 +926,7 @@ type WallFriendship struct {
 
 func (x *WallFriendship) Reset() {
 	*x = WallFriendship{}
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[4]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -581,7 +938,7 @@ func (x *WallFriendship) String() string {
 func (*WallFriendship) ProtoMessage() {}
 
 func (x *WallFriendship) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[4]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -660,7 +1017,7 @@ type WallTotals struct {
 
 func (x *WallTotals) Reset() {
 	*x = WallTotals{}
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[5]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -672,7 +1029,7 @@ func (x *WallTotals) String() string {
 func (*WallTotals) ProtoMessage() {}
 
 func (x *WallTotals) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[5]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -763,7 +1120,7 @@ type WallPlace struct {
 
 func (x *WallPlace) Reset() {
 	*x = WallPlace{}
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[6]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -775,7 +1132,7 @@ func (x *WallPlace) String() string {
 func (*WallPlace) ProtoMessage() {}
 
 func (x *WallPlace) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[6]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -850,7 +1207,7 @@ type WallWalkers struct {
 
 func (x *WallWalkers) Reset() {
 	*x = WallWalkers{}
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[7]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -862,7 +1219,7 @@ func (x *WallWalkers) String() string {
 func (*WallWalkers) ProtoMessage() {}
 
 func (x *WallWalkers) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[7]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -913,7 +1270,7 @@ type WallWalker struct {
 
 func (x *WallWalker) Reset() {
 	*x = WallWalker{}
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[8]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -925,7 +1282,7 @@ func (x *WallWalker) String() string {
 func (*WallWalker) ProtoMessage() {}
 
 func (x *WallWalker) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[8]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1000,7 +1357,7 @@ type ListConsentsRequest struct {
 
 func (x *ListConsentsRequest) Reset() {
 	*x = ListConsentsRequest{}
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[9]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1012,7 +1369,7 @@ func (x *ListConsentsRequest) String() string {
 func (*ListConsentsRequest) ProtoMessage() {}
 
 func (x *ListConsentsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[9]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1073,7 +1430,7 @@ type ListConsentsResponse struct {
 
 func (x *ListConsentsResponse) Reset() {
 	*x = ListConsentsResponse{}
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[10]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1085,7 +1442,7 @@ func (x *ListConsentsResponse) String() string {
 func (*ListConsentsResponse) ProtoMessage() {}
 
 func (x *ListConsentsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[10]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1152,7 +1509,7 @@ type Consent struct {
 
 func (x *Consent) Reset() {
 	*x = Consent{}
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[11]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1164,7 +1521,7 @@ func (x *Consent) String() string {
 func (*Consent) ProtoMessage() {}
 
 func (x *Consent) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[11]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1274,7 +1631,7 @@ var File_pinfold_gateway_v1_wall_proto protoreflect.FileDescriptor
 const file_pinfold_gateway_v1_wall_proto_rawDesc = "" +
 	"\n" +
 	"\x1dpinfold/gateway/v1/wall.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a\x1cpinfold/card/v1/design.proto\"\x12\n" +
-	"\x10WatchWallRequest\"\x95\x04\n" +
+	"\x10WatchWallRequest\"\xc7\x04\n" +
 	"\x11WatchWallResponse\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x03R\x04time\x12\x12\n" +
 	"\x04anew\x18\x02 \x01(\bR\x04anew\x126\n" +
@@ -1287,7 +1644,23 @@ const file_pinfold_gateway_v1_wall_proto_rawDesc = "" +
 	"\aleaders\x18\t \x03(\v2\x1d.pinfold.gateway.v1.WallPlaceR\aleaders\x129\n" +
 	"\awalkers\x18\n" +
 	" \x01(\v2\x1f.pinfold.gateway.v1.WallWalkersR\awalkers\x12H\n" +
-	"\fannouncement\x18\v \x01(\v2$.pinfold.gateway.v1.WallAnnouncementR\fannouncement\"&\n" +
+	"\fannouncement\x18\v \x01(\v2$.pinfold.gateway.v1.WallAnnouncementR\fannouncement\x120\n" +
+	"\x04rare\x18\f \x01(\v2\x1c.pinfold.gateway.v1.WallRareR\x04rare\"\x87\x01\n" +
+	"\bWallRare\x12\x12\n" +
+	"\x04anew\x18\x01 \x01(\bR\x04anew\x123\n" +
+	"\x04pins\x18\x02 \x03(\v2\x1f.pinfold.gateway.v1.WallRarePinR\x04pins\x122\n" +
+	"\x05finds\x18\x03 \x03(\v2\x1c.pinfold.gateway.v1.WallFindR\x05finds\"\xac\x01\n" +
+	"\vWallRarePin\x12\x18\n" +
+	"\aedition\x18\x01 \x01(\rR\aedition\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\x12/\n" +
+	"\x06design\x18\x03 \x01(\v2\x17.pinfold.card.v1.DesignR\x06design\x12\x14\n" +
+	"\x05place\x18\x04 \x01(\bR\x05place\x12\x14\n" +
+	"\x05limit\x18\x05 \x01(\rR\x05limit\x12\x12\n" +
+	"\x04left\x18\x06 \x01(\rR\x04left\"P\n" +
+	"\bWallFind\x12\x18\n" +
+	"\aedition\x18\x01 \x01(\rR\aedition\x12\x16\n" +
+	"\x06number\x18\x02 \x01(\rR\x06number\x12\x12\n" +
+	"\x04left\x18\x03 \x01(\rR\x04left\"&\n" +
 	"\x10WallAnnouncement\x12\x12\n" +
 	"\x04text\x18\x01 \x01(\tR\x04text\"\xf1\x01\n" +
 	"\n" +
@@ -1340,43 +1713,50 @@ const file_pinfold_gateway_v1_wall_proto_rawDesc = "" +
 	"\tWatchWall\x12$.pinfold.gateway.v1.WatchWallRequest\x1a%.pinfold.gateway.v1.WatchWallResponse\"\x05\xa2\x94%\x01\x010\x01\x12h\n" +
 	"\fListConsents\x12'.pinfold.gateway.v1.ListConsentsRequest\x1a(.pinfold.gateway.v1.ListConsentsResponse\"\x05\xa2\x94%\x01\aB,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
 
-var file_pinfold_gateway_v1_wall_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
+var file_pinfold_gateway_v1_wall_proto_msgTypes = make([]protoimpl.MessageInfo, 15)
 var file_pinfold_gateway_v1_wall_proto_goTypes = []any{
 	(*WatchWallRequest)(nil),     // 0: pinfold.gateway.v1.WatchWallRequest
 	(*WatchWallResponse)(nil),    // 1: pinfold.gateway.v1.WatchWallResponse
-	(*WallAnnouncement)(nil),     // 2: pinfold.gateway.v1.WallAnnouncement
-	(*WallPerson)(nil),           // 3: pinfold.gateway.v1.WallPerson
-	(*WallFriendship)(nil),       // 4: pinfold.gateway.v1.WallFriendship
-	(*WallTotals)(nil),           // 5: pinfold.gateway.v1.WallTotals
-	(*WallPlace)(nil),            // 6: pinfold.gateway.v1.WallPlace
-	(*WallWalkers)(nil),          // 7: pinfold.gateway.v1.WallWalkers
-	(*WallWalker)(nil),           // 8: pinfold.gateway.v1.WallWalker
-	(*ListConsentsRequest)(nil),  // 9: pinfold.gateway.v1.ListConsentsRequest
-	(*ListConsentsResponse)(nil), // 10: pinfold.gateway.v1.ListConsentsResponse
-	(*Consent)(nil),              // 11: pinfold.gateway.v1.Consent
-	(*v1.Design)(nil),            // 12: pinfold.card.v1.Design
+	(*WallRare)(nil),             // 2: pinfold.gateway.v1.WallRare
+	(*WallRarePin)(nil),          // 3: pinfold.gateway.v1.WallRarePin
+	(*WallFind)(nil),             // 4: pinfold.gateway.v1.WallFind
+	(*WallAnnouncement)(nil),     // 5: pinfold.gateway.v1.WallAnnouncement
+	(*WallPerson)(nil),           // 6: pinfold.gateway.v1.WallPerson
+	(*WallFriendship)(nil),       // 7: pinfold.gateway.v1.WallFriendship
+	(*WallTotals)(nil),           // 8: pinfold.gateway.v1.WallTotals
+	(*WallPlace)(nil),            // 9: pinfold.gateway.v1.WallPlace
+	(*WallWalkers)(nil),          // 10: pinfold.gateway.v1.WallWalkers
+	(*WallWalker)(nil),           // 11: pinfold.gateway.v1.WallWalker
+	(*ListConsentsRequest)(nil),  // 12: pinfold.gateway.v1.ListConsentsRequest
+	(*ListConsentsResponse)(nil), // 13: pinfold.gateway.v1.ListConsentsResponse
+	(*Consent)(nil),              // 14: pinfold.gateway.v1.Consent
+	(*v1.Design)(nil),            // 15: pinfold.card.v1.Design
 }
 var file_pinfold_gateway_v1_wall_proto_depIdxs = []int32{
-	3,  // 0: pinfold.gateway.v1.WatchWallResponse.people:type_name -> pinfold.gateway.v1.WallPerson
-	4,  // 1: pinfold.gateway.v1.WatchWallResponse.friendships:type_name -> pinfold.gateway.v1.WallFriendship
-	4,  // 2: pinfold.gateway.v1.WatchWallResponse.ended:type_name -> pinfold.gateway.v1.WallFriendship
-	5,  // 3: pinfold.gateway.v1.WatchWallResponse.totals:type_name -> pinfold.gateway.v1.WallTotals
-	6,  // 4: pinfold.gateway.v1.WatchWallResponse.leaders:type_name -> pinfold.gateway.v1.WallPlace
-	7,  // 5: pinfold.gateway.v1.WatchWallResponse.walkers:type_name -> pinfold.gateway.v1.WallWalkers
-	2,  // 6: pinfold.gateway.v1.WatchWallResponse.announcement:type_name -> pinfold.gateway.v1.WallAnnouncement
-	12, // 7: pinfold.gateway.v1.WallPerson.design:type_name -> pinfold.card.v1.Design
-	8,  // 8: pinfold.gateway.v1.WallWalkers.places:type_name -> pinfold.gateway.v1.WallWalker
-	11, // 9: pinfold.gateway.v1.ListConsentsResponse.consents:type_name -> pinfold.gateway.v1.Consent
-	12, // 10: pinfold.gateway.v1.Consent.design:type_name -> pinfold.card.v1.Design
-	0,  // 11: pinfold.gateway.v1.WallService.WatchWall:input_type -> pinfold.gateway.v1.WatchWallRequest
-	9,  // 12: pinfold.gateway.v1.WallService.ListConsents:input_type -> pinfold.gateway.v1.ListConsentsRequest
-	1,  // 13: pinfold.gateway.v1.WallService.WatchWall:output_type -> pinfold.gateway.v1.WatchWallResponse
-	10, // 14: pinfold.gateway.v1.WallService.ListConsents:output_type -> pinfold.gateway.v1.ListConsentsResponse
-	13, // [13:15] is the sub-list for method output_type
-	11, // [11:13] is the sub-list for method input_type
-	11, // [11:11] is the sub-list for extension type_name
-	11, // [11:11] is the sub-list for extension extendee
-	0,  // [0:11] is the sub-list for field type_name
+	6,  // 0: pinfold.gateway.v1.WatchWallResponse.people:type_name -> pinfold.gateway.v1.WallPerson
+	7,  // 1: pinfold.gateway.v1.WatchWallResponse.friendships:type_name -> pinfold.gateway.v1.WallFriendship
+	7,  // 2: pinfold.gateway.v1.WatchWallResponse.ended:type_name -> pinfold.gateway.v1.WallFriendship
+	8,  // 3: pinfold.gateway.v1.WatchWallResponse.totals:type_name -> pinfold.gateway.v1.WallTotals
+	9,  // 4: pinfold.gateway.v1.WatchWallResponse.leaders:type_name -> pinfold.gateway.v1.WallPlace
+	10, // 5: pinfold.gateway.v1.WatchWallResponse.walkers:type_name -> pinfold.gateway.v1.WallWalkers
+	5,  // 6: pinfold.gateway.v1.WatchWallResponse.announcement:type_name -> pinfold.gateway.v1.WallAnnouncement
+	2,  // 7: pinfold.gateway.v1.WatchWallResponse.rare:type_name -> pinfold.gateway.v1.WallRare
+	3,  // 8: pinfold.gateway.v1.WallRare.pins:type_name -> pinfold.gateway.v1.WallRarePin
+	4,  // 9: pinfold.gateway.v1.WallRare.finds:type_name -> pinfold.gateway.v1.WallFind
+	15, // 10: pinfold.gateway.v1.WallRarePin.design:type_name -> pinfold.card.v1.Design
+	15, // 11: pinfold.gateway.v1.WallPerson.design:type_name -> pinfold.card.v1.Design
+	11, // 12: pinfold.gateway.v1.WallWalkers.places:type_name -> pinfold.gateway.v1.WallWalker
+	14, // 13: pinfold.gateway.v1.ListConsentsResponse.consents:type_name -> pinfold.gateway.v1.Consent
+	15, // 14: pinfold.gateway.v1.Consent.design:type_name -> pinfold.card.v1.Design
+	0,  // 15: pinfold.gateway.v1.WallService.WatchWall:input_type -> pinfold.gateway.v1.WatchWallRequest
+	12, // 16: pinfold.gateway.v1.WallService.ListConsents:input_type -> pinfold.gateway.v1.ListConsentsRequest
+	1,  // 17: pinfold.gateway.v1.WallService.WatchWall:output_type -> pinfold.gateway.v1.WatchWallResponse
+	13, // 18: pinfold.gateway.v1.WallService.ListConsents:output_type -> pinfold.gateway.v1.ListConsentsResponse
+	17, // [17:19] is the sub-list for method output_type
+	15, // [15:17] is the sub-list for method input_type
+	15, // [15:15] is the sub-list for extension type_name
+	15, // [15:15] is the sub-list for extension extendee
+	0,  // [0:15] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_wall_proto_init() }
@@ -1390,7 +1770,7 @@ func file_pinfold_gateway_v1_wall_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_gateway_v1_wall_proto_rawDesc), len(file_pinfold_gateway_v1_wall_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   12,
+			NumMessages:   15,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
