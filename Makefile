@@ -117,7 +117,7 @@ compat: ## Check the protobuf and Go APIs against every release
 	set -e; for release in $(RELEASES); do tools/check-api $$release; done
 
 # These take longest, or repeat a journey in other conditions.
-SLOW_BROWSER := TestOwnEvent|TestBoardTwoGateways|TestCompanionKeepsake|TestCompanionRecovery|TestCompanionLayoutShift|TestCompanionConditions|TestCompanionLargeText|TestCompanionFilteringProxy
+SLOW_BROWSER := TestOwnEvent|TestBoardTwoGateways|TestCompanionKeepsake|TestCompanionRecovery|TestCompanionLayoutShift|TestCompanionConditions|TestCompanionLargeText|TestCompanionFilteringProxy|TestBoardTrading|TestDeskFollowsACopy
 
 browser-test: ## Test the pages in Chromium, and the main journey with WebKit
 	go test $(QUICK) -tags browser -timeout 30m -count 1 ./web
@@ -251,7 +251,7 @@ bench-trading: override DISRUPTIONS = none
 bench-trading: ## Measure a Games day without and with trading, the list of spares and a crowd at one sign (BENCH_ROUNDS, APPS, COPIES)
 	$(BENCH) -rounds $(BENCH_ROUNDS) -apps $(APPS) -copies $(COPIES)
 
-bench-connect: ## Measure the time from pressing Connect to the friendship on both screens
+bench-connect: ## Measure the time from pressing Connect, or accepting a trade, to the result on both screens
 	$(RUN) TestConnectTime -tags browser,long ./cmd/test/browser
 
 bench-first-visit: ## Measure the first visit to an invitation link on a slow network
@@ -299,7 +299,7 @@ hour: ## Watch the demo on three screen sizes, print memory use, save pictures i
 	$(RUN) TestHour -tags browser -timeout 90m ./cmd/test/browser -hour $(CURDIR)/build/hour -hour-times $(HOUR_TIMES) -hour-pages $(HOUR_PAGES)
 
 pictures: ## Retake the screenshots in docs/pictures
-	$(RUN) 'TestReadmePictures|TestBoardJourney' -tags browser -timeout 15m ./cmd/test/browser -pictures $(CURDIR)/docs/pictures
+	$(RUN) 'TestReadmePictures|TestBoardJourney|TestCompanionTrading' -tags browser -timeout 15m ./cmd/test/browser -pictures $(CURDIR)/docs/pictures
 
 ##@ Packages
 

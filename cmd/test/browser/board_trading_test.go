@@ -106,7 +106,7 @@ func TestBoardTrading(t *testing.T) {
 	e.invite(gatewayv1.Attendee_builder{Name: "Zoë"}, gatewayv1.Attendee_builder{Name: "Yan"})
 	ana, ben := e.organiser("ana"), e.organiser("ben")
 	ana.opens("Trading pins")
-	ana.holds("Expected attendees", "2")
+	ana.holds("Expected attendees", "200") // two guests are a trial
 	ana.reads("Whale", "older releases")
 	ana.wantBrief("main", 120)
 	ana.checkPage("trading-start")

@@ -69,8 +69,8 @@ func (v guest) ownsCopies(edition, n int) {
 	v.until(fmt.Sprintf(`(tile => tile && Number(tile.querySelector(".count")?.textContent.slice(1) ?? tile.matches(".owned > *")) === %d)(document.querySelector('.series [value="%d"]'))`, n, edition))
 }
 
-// checkTrading checks a screen's layout once its animations have ended.
-func (v guest) checkTrading(screen string) {
+// checkTrading checks a screen's layout once its animations have ended. With -pictures, it returns a screenshot.
+func (v guest) checkTrading(screen string) (picture []byte) {
 	v.Helper()
 	v.until(`document.getAnimations().every(a => (a.effect.getTiming().iterations === Infinity || a.finish(), true))`)
 	v.checkLayout("trading-" + screen)
@@ -79,6 +79,10 @@ func (v guest) checkTrading(screen string) {
 		v.capture("dark-trading-" + screen)
 		v.light("light")
 	}
+	if *pictures != "" {
+		picture = v.screenshot()
+	}
+	return picture
 }
 
 // checkTabsFit measures all six tabs with their names in each language, on the narrowest phone.
@@ -169,7 +173,7 @@ func TestCompanionTrading(t *testing.T) {
 	ana.tapOn(fmt.Sprintf(`.available [value="%d"]`, lion))
 	ana.seesTrading(`hasSpare({ name: "Ben" })`)
 	ana.seesTrading("left({ n: 37, all: 40 })")
-	ana.checkTrading("missing")
+	missing := ana.checkTrading("missing")
 	ana.tapOn(".sheet .close")
 
 	t.Log("The suggested swap takes two presses to send and one to accept")
@@ -177,7 +181,7 @@ func TestCompanionTrading(t *testing.T) {
 	ben.showView("tap")
 	ana.tapOn(".collection .pinboard button")
 	ana.wantTexts(".sheet .terms bdi", "Fox", "Cat")
-	ana.checkTrading("friend")
+	swap := ana.checkTrading("friend")
 	ana.tapOn(".sheet .send")
 	ana.seesTrading(`offerTo({ name: "Ben" })`)
 	ben.tapOn("#met .trade-offered")
@@ -227,8 +231,11 @@ func TestCompanionTrading(t *testing.T) {
 	v.editTrading(onlyInPacks(panda, bee, whale))
 	ana.tapOn(".packs .act")
 	ana.until(`document.querySelectorAll(".reveal .copy").length === 3`)
-	ana.checkTrading("mixed")
+	pack := ana.checkTrading("mixed")
 	ana.tapOn(".reveal .done")
+	if album := ana.checkTrading("album"); *pictures != "" {
+		keep(v.browser, t, "trading", 300, pack, missing, swap, album)
+	}
 
 	t.Log("The album opens offline, and a sign waits for the connection")
 	ana.goOffline()

@@ -8,6 +8,9 @@ import { defaultAttendees, pinName, source } from "./editions.js";
 import { countField, countIn } from "./forms.js";
 import { pinCanvas } from "./pin.js";
 
+/** A shorter guest list is probably a trial, and a limit cannot rise later. */
+const fewestGuests = 20;
+
 /** @param {import("../../router.js").Board} board */
 export function startCard(board) {
 	const { api, store } = board, grid = make("ul", { className: "edition-grid" }), attendees = countField(words.attendees, words.startHint);
@@ -17,7 +20,7 @@ export function startCard(board) {
 		name: "trading-start", fields: { attendees }, layout: [attendees.element, callout("info", make("p", {}, words.olderReleases))], saveLabel: words.turnOn,
 		read() {
 			const expected = (store.get("OverviewService/GetOverview")?.invited ?? 0) + (store.get("PosterService/GetPoster")?.cap ?? 0);
-			return { version: "", values: { attendees: String(expected || defaultAttendees) } };
+			return { version: "", values: { attendees: String(expected >= fewestGuests ? expected : defaultAttendees) } };
 		},
 		async save(values) {
 			const { adopted, version, editions } = await api.call(source, { attendees: countIn(values, "attendees") });
