@@ -73,7 +73,7 @@ func (o *Outbox) Send(ctx context.Context, p Priority, prepare Prepare) error {
 		}
 		last, unconfirmed = err, unconfirmed || failure.Kind == mailer.Unconfirmed
 		if failure.Kind != mailer.Unavailable || failures >= keepsPlaceFor {
-			retry.Sleep(ctx, o.Backoff(p)+o.RetryDelay(p, failures))
+			retry.Sleep(ctx, o.urgentDelay(p, failures))
 		}
 	}
 }

@@ -17,6 +17,8 @@ const (
 	firstBackgroundBackoff, maxBackgroundBackoff = 30, 30 * 60
 	// Transient failures become a problem once nothing has been accepted for this long. A limit per minute does not reach it.
 	problemAfter = 120
+	// While the server defers everyone, a sign-in link is back in the queue this soon.
+	maxSignInDelay = 5
 
 	// suspiciousStreak is the number of consecutive failures that points to the server or the sender, and not to the recipients.
 	suspiciousStreak = 10
@@ -62,6 +64,18 @@ func (o *Outbox) RetryDelay(p Priority, failures int) time.Duration {
 		return retry.Backoff{First: o.seconds(firstBackgroundBackoff), Max: o.seconds(maxBackgroundBackoff)}.Delay(failures)
 	}
 	return retry.Backoff{First: o.seconds(firstBackoff), Max: o.seconds(maxBackoff)}.Delay(failures)
+}
+
+// urgentDelay returns how long an urgent message stays out of the queue after a failure, so that others can pass it. A sign-in link
+// returns sooner if their mail is deferred too. Otherwise they could use up the server's next allowance in its absence.
+func (o *Outbox) urgentDelay(p Priority, failures int) time.Duration {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	delay := o.backoff(p, time.Now()) + o.RetryDelay(p, failures)
+	if p == SignIn && o.deferrals >= suspiciousStreak {
+		return min(delay, o.seconds(maxSignInDelay))
+	}
+	return delay
 }
 
 // record applies the result of an attempt.
