@@ -87,6 +87,7 @@ x-gateway: &gateway
     PINFOLD_REPLICAS: "3"
     PINFOLD_LOG_FORMAT: ${PINFOLD_LOG_FORMAT:-3} # a variable, because an older image would refuse the flag
     PINFOLD_GUEST_PINS:
+    PINFOLD_TRADING:
     PINFOLD_PUBLIC_URL:
     PINFOLD_TAP: tap-1:7401,tap-2:7401
     PINFOLD_REWARDS: rewards-1:7402,rewards-2:7402

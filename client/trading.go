@@ -53,14 +53,14 @@ func (s *Session) OpenPack(ctx context.Context, pack uint32) ([]*logv1.Copy, err
 
 var placePattern = regexp.MustCompile(`(?i)#place=([a-z0-9-]+)`)
 
-// VisitPlace collects a place's pin. The sign is the link in its QR code, or the code that is printed on it. A repeated call returns the
+// VisitPlace collects a place's pin. The sign is the link in its QR code, or the code in that link. A repeated call returns the
 // same copy. The copy's number is 0 if none was left.
 func (s *Session) VisitPlace(ctx context.Context, sign string) (*gatewayv1.VisitPlaceResponse, error) {
 	code := unescapeLink(withoutInvisible(sign))
 	if match := placePattern.FindStringSubmatch(code); match != nil {
 		code = match[1]
 	} else if strings.ContainsAny(code, "#/") { // not quoted, because it may be an invitation
-		return nil, &Error{Reason: gatewayv1.Reason_REASON_MALFORMED, Detail: "the link is not from a place's sign: scan the sign, or type its code"}
+		return nil, &Error{Reason: gatewayv1.Reason_REASON_MALFORMED, Detail: "the link is not from a place's sign: scan the sign"}
 	}
 	return tradingCommand(s.trading().VisitPlace(ctx, gatewayv1.VisitPlaceRequest_builder{Code: code}.Build()))
 }

@@ -114,6 +114,14 @@ export const formatLocal = (text, style) => Number.isNaN(parseLocal(text)) ? "" 
 /** Formats two such days as a range; "" unless both are valid and in order. @param {string} first @param {string} last */
 export const formatDays = (first, last) => parseLocal(first) <= parseLocal(last) ? formatOf("longDay").formatRange(parseLocal(first), parseLocal(last)) : "";
 
+/** Formats one local day or a range without the year, in one of the attendees' languages. @param {string} tag @param {string} first @param {string} [last] */
+export const formatShortDays = (tag, first, last = first) =>
+	new Intl.DateTimeFormat(localeOf(tag), { month: "short", day: "numeric", calendar: "gregory", timeZone: "UTC" }).formatRange(Date.parse(first), Date.parse(last));
+
+/** @param {string} day such as "2027-06-08", or "" @param {number} n */
+export const addDays = (day, n) => day && new Date(Date.parse(day) + n * dayMs).toISOString().slice(0, 10);
+export const daysBetween = (/** @type {string} */ from, /** @type {string} */ to) => (Date.parse(to) - Date.parse(from)) / dayMs;
+
 /**
  * The last millisecond of a day at the venue, or NaN if the day is invalid. It fails rather than use a zone that may be out of date.
  * @param {string} day such as "2027-06-08"

@@ -757,9 +757,11 @@ declare module "*/words/board/trading.js" {
 		"seriesNumber": Template<"n">;
 		"setup": {
 			"placesLost": Template<"n">;
+			"size": Template<"attendees" | "series">;
+			"smaller": Template<"attendees" | "series">;
 		} & Phrases<"daysMove" | "daysStay" | "hasCopies" | "noDates" | "replace" | "turnOn">;
 		"visits": Template<"n">;
-	} & Phrases<"addPlace" | "addSeries" | "attendees" | "attendeesHint" | "badDay" | "badDays" | "badDesign" | "badName" | "edit" | "everyDay" | "firstDay" | "gone" | "hasCopies" | "isOff" | "isOn" | "language" | "lastDay" | "limit" | "limitFixed" | "localLink" | "name" | "newPlace" | "noCode" | "noName" | "olderReleases" | "packSize" | "packs" | "packsHint" | "packsPerDay" | "pinLimitHint" | "placeDaysHint" | "placeExample" | "placeKept" | "placeLimitHint" | "placeLoss" | "places" | "placesHint" | "print" | "printAll" | "rare" | "remove" | "removePlace" | "removeSeries" | "removed" | "replace" | "replaceCode" | "replaceMeans" | "replaced" | "savePacks" | "series" | "seriesDaysHint" | "seriesHint" | "seriesKept" | "seriesLoss" | "setLimits" | "start" | "startHint" | "startTitle" | "takenName" | "tooMany" | "turnOff" | "turnOn" | "waitingPacks">;
+	} & Phrases<"addPlace" | "addSeries" | "attendees" | "attendeesHint" | "badDay" | "badDays" | "badDesign" | "badName" | "edit" | "everyDay" | "firstDay" | "gone" | "hasCopies" | "isOff" | "isOn" | "language" | "lastDay" | "limit" | "limitFixed" | "localLink" | "name" | "newPlace" | "noCode" | "noName" | "olderReleases" | "outside" | "packSize" | "packs" | "packsHint" | "packsPerDay" | "pinLimitHint" | "placeDaysHint" | "placeExample" | "placeKept" | "placeLimitHint" | "placeLoss" | "places" | "placesHint" | "print" | "printAll" | "rare" | "remove" | "removePlace" | "removeSeries" | "removed" | "replace" | "replaceCode" | "replaceMeans" | "replaced" | "savePacks" | "series" | "seriesDaysHint" | "seriesHint" | "seriesKept" | "seriesLoss" | "setLimits" | "start" | "startHint" | "startTitle" | "takenName" | "tooMany" | "turnOff" | "turnOn" | "waitingPacks">;
 	export default words;
 }
 

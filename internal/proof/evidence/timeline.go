@@ -135,14 +135,16 @@ func lifeOf(r kv.Reader, of Of, before fact.Seq, limit int) life {
 		}
 	}
 	for m := range mentionsOf(r, subjects...) {
-		if r.Get(refusedCommandBucket, appendSeq(nil, m.seq)) == nil { // a refused offer appears only as its refusal
-			l.seqs = append(l.seqs, m.seq)
-		}
+		l.seqs = append(l.seqs, m.seq)
 	}
 	l.seqs = slices.DeleteFunc(l.seqs, func(seq fact.Seq) bool { return seq == 0 || seq >= before })
 	slices.SortFunc(l.seqs, func(a, b fact.Seq) int { return cmp.Compare(b, a) })
-	l.seqs = slices.Compact(l.seqs)
-	l.seqs = l.seqs[:min(limit, len(l.seqs))]
+	all := slices.Compact(l.seqs)
+	for l.seqs = nil; len(all) > 0 && len(l.seqs) < limit; all = all[1:] {
+		if r.Get(refusedCommandBucket, appendSeq(nil, all[0])) == nil { // a refused offer appears only as its refusal
+			l.seqs = append(l.seqs, all[0])
+		}
+	}
 	return l
 }
 

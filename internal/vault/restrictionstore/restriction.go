@@ -27,6 +27,8 @@ const (
 	// SuspensionLifted is the kind of [vault.Change] that is reported when a wearer's suspension ends. It follows a [Changed] notification
 	// for the same write.
 	SuspensionLifted vault.ChangeKind = "suspension lifted"
+	// SuspensionImposed is like [SuspensionLifted], for the start of a suspension.
+	SuspensionImposed vault.ChangeKind = "suspension imposed"
 )
 
 // Kind describes restriction records to the vault. Each record is unencrypted and belongs to the restricted wearer.
@@ -38,6 +40,9 @@ var Kind = &vault.Kind{
 	Changes: func(_ string, before, after vault.Entry) []vault.Change {
 		if !after.Gone && restrictionIn(before.Value) == vault.Suspended && restrictionIn(after.Value) != vault.Suspended {
 			return []vault.Change{{Kind: Changed}, {Kind: SuspensionLifted}}
+		}
+		if restrictionIn(before.Value) != vault.Suspended && restrictionIn(after.Value) == vault.Suspended {
+			return []vault.Change{{Kind: Changed}, {Kind: SuspensionImposed}}
 		}
 		return []vault.Change{{Kind: Changed}}
 	},

@@ -133,7 +133,7 @@ func answer(tx kv.Tx, f fact.OfferAnswered) []fact.Fact {
 
 // move changes a copy's owner, and ends the other offers of that copy.
 func move(tx kv.Tx, c fact.Copy, from, to fact.WearerID) []fact.Fact {
-	storeCopies(tx, from, slices.DeleteFunc(CopiesOf(tx, from), func(own fact.Copy) bool { return own == c }))
+	storeList(tx, bucketCopies, from[:], slices.DeleteFunc(CopiesOf(tx, from), func(own fact.Copy) bool { return own == c }))
 	addCopy(tx, to, c)
 	return endOffers(tx, slices.DeleteFunc(openOffers(tx, bucketSent, from[:]), func(o Offer) bool { return o.Copy != c }), fact.OfferCopyMoved)
 }

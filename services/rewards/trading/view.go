@@ -89,10 +89,6 @@ func ReadCopies(r kv.Reader, w fact.WearerID, list []fact.Copy) []fact.Copy {
 	return list
 }
 
-func storeCopies(tx kv.Tx, w fact.WearerID, list []fact.Copy) {
-	storeList(tx, bucketCopies, w[:], list)
-}
-
 // addCopy inserts a copy without decoding the list, whose bytes sort as its copies do.
 func addCopy(tx kv.Tx, w fact.WearerID, c fact.Copy) {
 	value, added := tx.Get(bucketCopies, w[:]), binary.BigEndian.AppendUint32(editionKey(c.Edition), c.Number)

@@ -44,7 +44,8 @@ type TradingServiceClient interface {
 	ListEditions(ctx context.Context, in *ListEditionsRequest, opts ...grpc.CallOption) (*Editions, error)
 	// GetHoldings returns the caller's packs, trading pins and open offers.
 	GetHoldings(ctx context.Context, in *GetHoldingsRequest, opts ...grpc.CallOption) (*v1.Holdings, error)
-	// ListSpares returns friends who have a spare that the caller lacks. It leaves out friends in ghost mode.
+	// ListSpares returns friends who have a spare that the caller lacks. It leaves out friends in ghost mode, and fails
+	// with `CLOSED` after closing.
 	ListSpares(ctx context.Context, in *ListSparesRequest, opts ...grpc.CallOption) (*ListSparesResponse, error)
 	// OpenPack opens a pack. Repeating the call returns the same pins, until the caller opens another pack.
 	OpenPack(ctx context.Context, in *OpenPackRequest, opts ...grpc.CallOption) (*OpenPackResponse, error)
@@ -151,7 +152,8 @@ type TradingServiceServer interface {
 	ListEditions(context.Context, *ListEditionsRequest) (*Editions, error)
 	// GetHoldings returns the caller's packs, trading pins and open offers.
 	GetHoldings(context.Context, *GetHoldingsRequest) (*v1.Holdings, error)
-	// ListSpares returns friends who have a spare that the caller lacks. It leaves out friends in ghost mode.
+	// ListSpares returns friends who have a spare that the caller lacks. It leaves out friends in ghost mode, and fails
+	// with `CLOSED` after closing.
 	ListSpares(context.Context, *ListSparesRequest) (*ListSparesResponse, error)
 	// OpenPack opens a pack. Repeating the call returns the same pins, until the caller opens another pack.
 	OpenPack(context.Context, *OpenPackRequest) (*OpenPackResponse, error)

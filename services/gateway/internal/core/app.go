@@ -80,7 +80,7 @@ func (a *App) Connect(end eventlog.Position, brandingDir string, mail mailing.Fl
 	a.Roster = commit.NewFencedWriter(a.Health, a.Runner, fact.Roster, a.Logger)
 	a.Clock = commit.NewFencedWriter(a.Health, a.Runner, fact.Clock, a.Logger)
 	a.Timekeeper = clock.New(clock.Options{Now: a.Now, Logger: a.Logger, Runner: a.Runner, Writer: a.Clock, Start: end.Seq})
-	a.Hub = watch.NewHub(a.Log, end, a.Runner, a.Services.Today, a.Logger)
+	a.Hub = watch.NewHub(a.Log, end, a.Runner, a.localTime, a.Logger)
 	a.Hub.OnRead = a.Committer.Observe
 	if a.Auth != nil {
 		a.Auth.Attach(a.Runner, a.Barrier, a.Callers)

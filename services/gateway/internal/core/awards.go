@@ -4,9 +4,11 @@ import (
 	"context"
 
 	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
 	"pinfold/internal/storage/view"
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
 	"pinfold/services/gateway"
+	"pinfold/services/gateway/internal/core/backend"
 )
 
 // Names holds the display names in the rules in force. It must not be modified.
@@ -34,6 +36,23 @@ func (a *App) Names() (*Names, error) {
 		return nil
 	})
 	return names, err
+}
+
+// Today returns the local day by this gateway's clock.
+func (a *App) Today() (fact.Day, error) {
+	names, err := a.Names()
+	if err != nil || len(names.Zone) == 0 { // a new log has no rules yet
+		return 0, err
+	}
+	return rules.DayAt(names.Zone, a.Now()), nil
+}
+
+func (a *App) localTime(ctx context.Context, minSeq fact.Seq) (backend.LocalTime, error) {
+	t, err := a.Services.Today(ctx, minSeq)
+	if err == nil {
+		t.PackDay, err = a.Today()
+	}
+	return t, err
 }
 
 // Awards returns a wearer's awards, including those that follow from the fact at the request's min_seq.

@@ -50,7 +50,7 @@ func (a *App) Adopt(ctx context.Context, req *gatewayv1.AdoptRulesRequest) (*gat
 		return nil, rpcerr.FromRefusal(err)
 	}
 	if a.Vault != nil {
-		if err := a.Editions.FollowDates(ctx, before, adoption.RulesAdopted); err != nil {
+		if err := a.Editions.FollowDates(ctx, before, adoption.RulesAdopted, a.Now(), a.Brand.Event().EditionPictures); err != nil {
 			a.Logger.Warn("the series of trading pins keep their days: check them on the board", "error", err)
 		}
 	}

@@ -95,6 +95,10 @@ func (e editionsEvent) testDates(t *testing.T) {
 		t.Errorf("got the sign %v", sign)
 	}
 	want(9, "[Zoo  2021-07-25 40][ 2021-07-26 2021-07-28 40][ 2021-07-29  40]")
+	b.Save(func(f *gatewayv1.Editions) { f.GetSeries()[2].GetEditions()[0].SetName("Sponsor") })
+	want(2, "[Zoo  2021-07-25 40][ 2021-07-26 2021-07-28 40][ 2021-07-29  40]") // the third series would lose its name
+	want(9, "[Zoo  2021-07-25 40][ 2021-07-26 2021-07-28 40][ 2021-07-29  40]")
+	b.Save(func(f *gatewayv1.Editions) { f.GetSeries()[2].GetEditions()[0].SetName("") })
 	want(2, "[Zoo   40]")
 	b.Save(func(f *gatewayv1.Editions) {
 		f.GetSeries()[0].SetLastDay("2021-07-24")

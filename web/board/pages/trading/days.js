@@ -1,17 +1,15 @@
 /** The days of a series or a place. */
 
-import { localeOf } from "../../../lib/message.js";
 import texts from "../../../words/all/place-sign.js";
-import { addDays } from "./editions.js";
+import { addDays, formatShortDays } from "../../dates.js";
 
 /** @typedef {{ firstDay: string, lastDay: string }} Days either is "" if there is no such bound */
 
 /** Such as "From Jun 8"; "" for every day. @param {Days} days @param {string} language */
 export function describeDays({ firstDay, lastDay }, language) {
-	const format = new Intl.DateTimeFormat(localeOf(language), { month: "short", day: "numeric", calendar: "gregory", timeZone: "UTC" });
-	const [first, last] = [firstDay, lastDay].map(Date.parse), { from, until } = texts[language];
-	if (firstDay && lastDay) return format.formatRange(first, last);
-	return firstDay ? from({ day: format.format(first) }) : lastDay && until({ day: format.format(last) });
+	const { from, until } = texts[language];
+	if (firstDay && lastDay) return formatShortDays(language, firstDay, lastDay);
+	return firstDay ? from({ day: formatShortDays(language, firstDay) }) : lastDay && until({ day: formatShortDays(language, lastDay) });
 }
 
 /** Returns the first run of days, from firstDay to lastDay, that no series has. @param {Days[]} series @param {string} firstDay @param {string} lastDay @returns {Days | undefined} */
@@ -21,4 +19,10 @@ export function firstGap(series, firstDay, lastDay) {
 	if (covering) return covering.lastDay && covering.lastDay < lastDay ? firstGap(series, addDays(covering.lastDay, 1), lastDay) : undefined;
 	const ends = series.filter(one => one.firstDay > firstDay).map(one => addDays(one.firstDay, -1));
 	return { firstDay, lastDay: [lastDay, ...ends].sort()[0] };
+}
+
+/** Reports whether none of the days is in the event, as after a postponement. @param {Days} days @param {import("../../router.js").Board} board */
+export function missesEvent({ firstDay, lastDay }, { store }) {
+	const event = store.get("RulesService/GetRulesForm")?.form;
+	return !!(lastDay && event?.firstDay && lastDay < event.firstDay || firstDay && event?.lastDay && firstDay > event.lastDay);
 }

@@ -15,7 +15,7 @@ export const source = "OrganiserService/GetTrading";
 /** As in package rules. */
 export const attendeesPerRareCopy = 10, maxCopies = 1_000_000;
 export const defaultAttendees = 200;
-const maxAttempts = 5, dayMs = 24 * 3_600_000;
+const maxAttempts = 5;
 
 /** Call it only once the store has loaded. @param {Board} board */
 export const setupOf = ({ store }) => /** @type {TradingSetup & { editions: Editions }} */ (store.get(source));
@@ -36,10 +36,6 @@ export function sameName(a, b) {
 	const plain = (/** @type {string} */ name) => name.normalize("NFKC").replace(/[\s\p{C}]/gu, "").toLowerCase();
 	return plain(a) === plain(b);
 }
-
-/** @param {string} day such as "2027-06-08", or "" @param {number} n */
-export const addDays = (day, n) => day && new Date(Date.parse(day) + n * dayMs).toISOString().slice(0, 10);
-export const daysBetween = (/** @type {string} */ from, /** @type {string} */ to) => (Date.parse(to) - Date.parse(from)) / dayMs;
 
 /** Translates the gateway's refusal of some editions. Other errors stay as they are. @param {unknown} error @param {Editions} editions the saved ones */
 export function translate(error, editions) {

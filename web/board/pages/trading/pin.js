@@ -8,7 +8,7 @@ import { loadParts } from "../../../lib/enamel-parts.js";
 /** @param {number} pixels */
 export function pinCanvas(pixels) {
 	const element = make("canvas", { className: "edition-pin", width: pixels, height: pixels, ariaHidden: "true" });
-	let shown = "", drawn = Promise.resolve();
+	let shown = "", drawn = Promise.resolve(true);
 
 	/** @param {string} key @param {import("../../../lib/enamel-parts.js").Pin} pin @param {HTMLImageElement} [picture] */
 	async function draw(key, pin, picture) {
@@ -21,12 +21,15 @@ export function pinCanvas(pixels) {
 	return {
 		element,
 		/**
-		 * Resolves when the pin is drawn, or has failed to load. After a failure, the next call tries again.
+		 * Resolves to true when the pin is drawn, and to false if it fails to load. After a failure, the next call tries again.
 		 * @param {import("../../../lib/messages.js").Edition} edition @param {string} [src] its picture
 		 */
 		show({ id, design }, src = editionPicture(id)) {
 			const key = JSON.stringify([design, src]);
-			if (key !== shown) drawn = draw(shown = key, { design }, src ? make("img", { src }) : undefined).catch(() => void (shown = ""));
+			if (key !== shown) drawn = draw(shown = key, { design }, src ? make("img", { src }) : undefined).then(() => true, () => {
+				shown = "";
+				return false;
+			});
 			return drawn;
 		},
 	};

@@ -1,5 +1,6 @@
 /** The card with the places: it adds, edits and removes them, and prints their signs. */
 
+import { Refused } from "../../../lib/api.js";
 import { refreshBrand } from "../../../lib/brand.js";
 import { button, confirmDanger, fill, make } from "../../../lib/dom.js";
 import { lang, languageNames } from "../../../lib/words.js";
@@ -8,7 +9,7 @@ import words from "../../../words/board/trading.js";
 import { describeError } from "../../errors.js";
 import { field, select } from "../../field.js";
 import { actions, announce, callout, card, isLocal, technical } from "../../parts.js";
-import { describeDays } from "./days.js";
+import { describeDays, missesEvent } from "./days.js";
 import { change, pinName, sameName, setupOf, source } from "./editions.js";
 import { nameField, pinForm } from "./forms.js";
 import { liveList } from "./list.js";
@@ -30,9 +31,11 @@ export function placesCard(trading) {
 	/** @param {number} [id] without one, it prints every sign */
 	async function printSigns(id) {
 		await Promise.all([store.refresh([source]), refreshBrand()]); // a code may have just been replaced
+		if (store.error(source)) throw store.error(source);
 		printed = setupOf(board).version;
 		const wanted = places().filter(place => place.id === (id ?? place.id) && signOf(place)?.code), sheets = wanted.map(signSheet);
-		await Promise.all(wanted.map((place, i) => sheets[i].show(place, signOf(place), language.value)));
+		const drawn = await Promise.all(wanted.map((place, i) => sheets[i].show(place, signOf(place), language.value)));
+		if (drawn.includes(false)) throw new Refused({ code: "unavailable" });
 		printout.replaceChildren(...sheets.map(({ element }) => make("div", {}, element)));
 		await Promise.allSettled(Array.from(printout.querySelectorAll("img"), logo => logo.decode()));
 		if (!wanted.length || !location.hash.startsWith("#trading")) return;
@@ -74,7 +77,8 @@ export function placesCard(trading) {
 			render(latest) {
 				place = latest;
 				const name = pinName(place), { limit, issued } = place, { code = "", visits = 0 } = signOf(place) ?? {};
-				const facts = [words.visits({ n: visits }), limit && words.left({ n: limit - issued, limit }), describeDays(place, lang), !code && words.noCode].filter(Boolean);
+				const facts = [words.visits({ n: visits }), limit && words.left({ n: limit - issued, limit }), describeDays(place, lang),
+					missesEvent(place, board) && words.outside, !code && words.noCode].filter(Boolean);
 				void canvas.show(place);
 				fill(text, [name, facts], () => [make("strong", {}, make("bdi", {}, name)), make("small", {}, facts.join(" · "))]);
 				[printOne.hidden, remove.hidden, kept.hidden] = [!code, issued > 0, !issued];

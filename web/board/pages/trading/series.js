@@ -6,7 +6,7 @@ import common from "../../../words/board/console.js";
 import words from "../../../words/board/trading.js";
 import { localInput } from "../../dates.js";
 import { actions, announce, callout, card } from "../../parts.js";
-import { describeDays, firstGap } from "./days.js";
+import { describeDays, firstGap, missesEvent } from "./days.js";
 import { change, expectedAttendees, packPins, pinName, seriesName, setupOf } from "./editions.js";
 import { attendeesForm, pinForm, seriesForm } from "./forms.js";
 import { liveList } from "./list.js";
@@ -62,7 +62,7 @@ function seriesSection(trading, series) {
 		/** @param {Series} latest */
 		render(latest) {
 			series = latest;
-			const name = seriesName(series), days = describeDays(series, lang) || words.everyDay;
+			const name = seriesName(series), days = [describeDays(series, lang) || words.everyDay, missesEvent(series, trading.board) && words.outside].filter(Boolean).join(" · ");
 			fill(heading, [name, days], () => [make("bdi", {}, name), " ", make("small", {}, days)]);
 			remove.hidden = series.editions.some(pin => pin.issued);
 			kept.hidden = !remove.hidden;
@@ -97,7 +97,7 @@ export function seriesCard(trading) {
 			fill(gap, days ?? "", () => days ? [callout("warning", make("p", {}, words.gap({ days: describeDays(days, lang) })))] : []);
 			showSeries(editions.series);
 			attendees.render();
-			attendees.element.hidden = !expectedAttendees(editions) || packPins(editions).some(pin => pin.issued);
+			attendees.element.hidden = !expectedAttendees(editions) || packPins(editions).some(pin => pin.limit && pin.issued);
 		},
 	};
 }

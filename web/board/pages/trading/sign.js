@@ -21,7 +21,7 @@ export function signSheet() {
 	const element = make("div", { className: "poster-sheet sign-sheet" }), pin = pinCanvas(pinPixels);
 	return {
 		element,
-		/** Resolves when the pin is drawn. @param {Edition} place @param {Sign | undefined} sign @param {string} language @param {string} [picture] an unsaved one */
+		/** Resolves to whether the pin is drawn. @param {Edition} place @param {Sign | undefined} sign @param {string} language @param {string} [picture] an unsaved one */
 		show(place, sign, language, picture) {
 			const words = texts[language], link = sign ? linkOf(sign) : "", name = pinName(place);
 			const terms = [place.limit > 0 ? words.limit({ n: place.limit }) : "", describeDays(place, language)].filter(Boolean);

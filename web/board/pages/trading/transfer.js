@@ -5,10 +5,11 @@ import { editionPicture, refreshBrand } from "../../../lib/brand.js";
 import { make } from "../../../lib/dom.js";
 import rulesWords from "../../../words/board/rules.js";
 import words from "../../../words/board/trading.js";
+import { addDays, daysBetween } from "../../dates.js";
 import { callout } from "../../parts.js";
 import { branding, reload } from "../look/items.js";
 import { bytes, exportImages, importItems } from "../look/transfer.js";
-import { addDays, allPins, daysBetween, packPins, pinName, sameName, source, translate } from "./editions.js";
+import { allPins, expectedAttendees, packPins, pinName, sameName, source, translate } from "./editions.js";
 
 /**
  * @import { Edition, Editions } from "../../../lib/messages.js"
@@ -73,9 +74,12 @@ export async function planTrading(board, data, from, to) {
 	if (obstacle) return { review: callout("warning", make("p", {}, obstacle)), load: async () => {} };
 
 	const ids = matchPlaces(editions.places, current.places), lost = current.places.filter(({ id }) => !ids.includes(id)).length;
-	const agreed = make("input", { type: "checkbox", checked: setup.adopted });
+	const size = (/** @type {Editions} */ of) => ({ series: of.series.length, attendees: expectedAttendees(of) }), was = size(current), is = size(editions);
+	const smaller = is.series < was.series || is.attendees < was.attendees;
+	const agreed = make("input", { type: "checkbox", checked: setup.adopted && !smaller });
 	return {
-		review: callout(lost ? "warning" : "info", make("label", { className: "check" }, agreed, setup.adopted ? words.setup.replace : words.setup.turnOn),
+		review: callout(lost || smaller ? "warning" : "info", make("label", { className: "check" }, agreed, setup.adopted ? words.setup.replace : words.setup.turnOn),
+			make("p", {}, words.setup.size(is)), smaller && make("p", {}, words.setup.smaller(was)),
 			!setup.adopted && make("p", {}, words.olderReleases), lost > 0 && make("p", {}, words.setup.placesLost({ n: lost })),
 			dated && make("p", {}, from ? words.setup.daysMove : words.setup.daysStay)),
 		async load() {

@@ -38,7 +38,11 @@ func (h *Handler) GetHoldings(ctx context.Context, req *gatewayv1.GetHoldingsReq
 		return nil, err
 	}
 	minSeq := max(req.GetMinSeq(), h.Editions.Seen())
-	if _, err := h.Editions.Read(ctx, fact.Seq(minSeq)); err != nil { // the hub may not have read a first adoption yet
+	c, err := h.Editions.Current(ctx)
+	if err == nil && c.Adopted == 0 { // the hub may not have read a first adoption yet
+		_, err = h.Editions.Read(ctx, fact.Seq(minSeq))
+	}
+	if err != nil {
 		return nil, err
 	}
 	return h.HoldingsAt(ctx, minSeq)
@@ -50,7 +54,7 @@ func (h *Handler) HoldingsAt(ctx context.Context, minSeq uint64) (*rewardsv1.Hol
 	if err != nil || c.Adopted == 0 {
 		return rewardsv1.Holdings_builder{Seq: minSeq}.Build(), err
 	}
-	day, err := h.today()
+	day, err := h.Today()
 	if err != nil {
 		return nil, err
 	}
@@ -72,6 +76,9 @@ func (h *Handler) HoldingsAt(ctx context.Context, minSeq uint64) (*rewardsv1.Hol
 
 // ListSpares implements TradingService.
 func (h *Handler) ListSpares(ctx context.Context, req *gatewayv1.ListSparesRequest) (*gatewayv1.ListSparesResponse, error) {
+	if err := h.checkOpen(); err != nil { // the finish deletes the cards that say who is in ghost mode
+		return nil, err
+	}
 	if err := h.Vault.Ready(); err != nil {
 		return nil, rpcerr.FromVault(err)
 	}
@@ -80,13 +87,16 @@ func (h *Handler) ListSpares(ctx context.Context, req *gatewayv1.ListSparesReque
 	if err != nil {
 		return nil, err
 	}
-	compared, err := h.Services.Ownership.CompareHoldings(ctx, rewardsv1.CompareHoldingsRequest_builder{
-		Wearer: wearer.String(), Others: friends, MinSeq: max(req.GetMinSeq(), h.Editions.Seen()),
-	}.Build())
-	if err != nil {
-		return nil, err
+	var all []*rewardsv1.Spares
+	for page := range slices.Chunk(friends, friendsPerPage) {
+		compared, err := h.Services.Ownership.CompareHoldings(ctx, rewardsv1.CompareHoldingsRequest_builder{
+			Wearer: wearer.String(), Others: page, MinSeq: max(req.GetMinSeq(), h.Editions.Seen()),
+		}.Build())
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, compared.GetSpares()...)
 	}
-	all := compared.GetSpares()
 	slices.SortStableFunc(all, func(a, b *rewardsv1.Spares) int {
 		return cmp.Compare(min(len(b.GetLacks()), 1), min(len(a.GetLacks()), 1))
 	})

@@ -10,7 +10,6 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"pinfold/internal/domain/fact"
-	"pinfold/internal/domain/rules"
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/storage/eventlog"
@@ -38,23 +37,19 @@ type trader struct {
 	day    fact.Day
 }
 
-func (h *Handler) today() (fact.Day, error) {
-	names, err := h.Names()
-	if err != nil {
-		return 0, err
-	}
-	return rules.DayAt(names.Zone, h.Now()), nil
+func (h *Handler) checkOpen() error {
+	return h.Runner.Query(func(_ fact.Seq, r view.Reader) error {
+		if _, closes := gateway.Schedule(r); closes != 0 && h.Now() >= closes {
+			return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_CLOSED, "trading: the event closed at %v", closes)
+		}
+		return nil
+	})
 }
 
 func (h *Handler) admit(ctx context.Context) (t trader, err error) {
 	token := gate.CallerOf(ctx).Token
 	t.wearer, t.order = token.Wearer, fact.Order{Session: token.Session}
-	if err := h.Runner.Query(func(_ fact.Seq, r view.Reader) error {
-		if _, closes := gateway.Schedule(r); closes != 0 && h.Now() >= closes {
-			return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_CLOSED, "trading: the event closed at %v", closes)
-		}
-		return nil
-	}); err != nil {
+	if err := h.checkOpen(); err != nil {
 		return t, err
 	}
 	if err := h.Vault.Ready(); err != nil {
@@ -63,11 +58,18 @@ func (h *Handler) admit(ctx context.Context) (t trader, err error) {
 	if restrictionstore.IsSuspended(h.Vault, t.wearer) {
 		return t, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_SUSPENDED, "trading: the account is suspended: ask the help desk")
 	}
-	t.day, err = h.today()
+	t.day, err = h.Today()
 	return t, err
 }
 
-// checkFriend returns an error unless the two are friends, and the friend is not suspended.
+// checkPartner returns an error unless the two are friends, and the friend is not suspended.
+func (h *Handler) checkPartner(ctx context.Context, wearer, friend fact.WearerID) error {
+	if restrictionstore.IsSuspended(h.Vault, friend) {
+		return editions.Refused(fact.TradeNotFriends, 0)
+	}
+	return h.checkFriend(ctx, wearer, friend)
+}
+
 func (h *Handler) checkFriend(ctx context.Context, wearer, friend fact.WearerID) error {
 	req := tapv1.GetPairRequest_builder{Wearer: wearer.String(), Other: friend.String(), MinSeq: uint64(h.Vault.Answered())}
 	pair, err := h.Services.Tap.GetPair(ctx, req.Build())
@@ -78,7 +80,7 @@ func (h *Handler) checkFriend(ctx context.Context, wearer, friend fact.WearerID)
 			pair, err = h.Services.Tap.GetPair(ctx, req.Build())
 		}
 	}
-	if err == nil && (pair.GetFriendship() == 0 || restrictionstore.IsSuspended(h.Vault, friend)) {
+	if err == nil && pair.GetFriendship() == 0 {
 		return editions.Refused(fact.TradeNotFriends, 0)
 	}
 	return err
@@ -157,7 +159,7 @@ func (h *Handler) MakeOffer(ctx context.Context, req *gatewayv1.MakeOfferRequest
 	if err != nil {
 		return nil, err
 	}
-	if err := h.checkFriend(ctx, t.wearer, friend); err != nil {
+	if err := h.checkPartner(ctx, t.wearer, friend); err != nil {
 		return nil, err
 	}
 	outcome, _, err := h.Editions.Submit(ctx, fact.CopyOffered{
@@ -185,7 +187,7 @@ func (h *Handler) AnswerOffer(ctx context.Context, req *gatewayv1.AnswerOfferReq
 		if err != nil {
 			return nil, err
 		}
-		if err := h.checkFriend(ctx, t.wearer, sender); err != nil {
+		if err := h.checkPartner(ctx, t.wearer, sender); err != nil {
 			return nil, err
 		}
 	}

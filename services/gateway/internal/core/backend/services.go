@@ -180,6 +180,8 @@ type LocalTime struct {
 	Offset     int32 // of the local time, in quarter hours
 	NextSlot   uint32
 	NextOffset int32
+	// PackDay is the day of the limit on packs. It follows the rules, whereas the other fields keep the zone of the first steps.
+	PackDay fact.Day
 }
 
 // Today returns the local time according to the steps service, at minSeq or later.
@@ -188,7 +190,7 @@ func (s *Services) Today(ctx context.Context, minSeq fact.Seq) (LocalTime, error
 	req := stepsv1.GetDayRequest_builder{Wearer: fact.WearerID{}.String(), MinSeq: uint64(minSeq)}.Build()
 	r, err := s.Steps.GetDay(ctx, req)
 	z := r.GetZone()
-	return LocalTime{r.GetDay().GetDay(), z.GetOffsetQuarters(), z.GetNextSlot(), z.GetNextOffsetQuarters()}, err
+	return LocalTime{Day: r.GetDay().GetDay(), Offset: z.GetOffsetQuarters(), NextSlot: z.GetNextSlot(), NextOffset: z.GetNextOffsetQuarters()}, err
 }
 
 // HasBackground reports whether the awards include the background and it is not revoked.

@@ -119,7 +119,6 @@ func OpenLog(ctx context.Context, c Options, keys *Keys) (log *eventlog.JetStrea
 			switch next {
 			case goOn:
 				noteOtherFormat(c, log)
-				noteNoTrading(ctx, c, log)
 				return nil
 			case makeKey:
 				err = keys.makeKey()
@@ -140,21 +139,6 @@ func noteOtherFormat(c Options, log *eventlog.JetStream) {
 	if c.Format != 0 && c.Format != log.Format() {
 		c.Logger.Info("the existing log keeps its format: to convert it, back it up and run pinfold restore with --log-format",
 			"format", int(log.Format()), "requested", int(c.Format))
-	}
-}
-
-// editionsSeq is the sequence of the editions in a log that began with trading on.
-const editionsSeq = 3
-
-// noteNoTrading logs how to turn trading on if Options.Trading came too late for the log.
-func noteNoTrading(ctx context.Context, c Options, log eventlog.Log) {
-	if c.Trading == 0 {
-		return
-	}
-	m, _, err := log.At(ctx, editionsSeq)
-	e, _ := m.Decode() // a missing fact is no adoption either
-	if _, adopted := e.Fact.(fact.EditionsAdopted); err == nil && !adopted {
-		c.Logger.Info("--trading does not change an existing log: an organiser can turn trading on from the board")
 	}
 }
 

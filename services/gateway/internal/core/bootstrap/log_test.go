@@ -304,7 +304,7 @@ func TestGenesisTrading(t *testing.T) {
 	}
 	gatewaytest.StoreLate(log)
 	list := gatewaytest.Entries(t, log)
-	if len(list) != editionsSeq {
+	if len(list) != 3 {
 		t.Fatalf("got %+v, want the rules, the time and the editions", list)
 	}
 	first := uint32(list[1].Fact.(fact.TimePassed).Time) - 1

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"pinfold/art/enamel"
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/rules"
 )
@@ -13,28 +14,38 @@ import (
 // followTimeout limits how long a change of the rules waits for the rewards service.
 const followTimeout = 3 * time.Second
 
-// FollowDates fits the series to the event's new dates, unless an organiser has scheduled them. It adds and removes whole series as needed.
-func (s *Source) FollowDates(ctx context.Context, before fact.Rules, after fact.RulesAdopted) error {
-	was, is := schedule(rules.DefaultEditions(before, 0).List), schedule(rules.DefaultEditions(after.Rules, 0).List)
+// FollowDates fits the default schedule of the series to the event's new dates, and adds or removes whole series. It changes nothing if
+// attendees are already collecting, or if an organiser's work would be lost. pictures holds the uploaded ones, by edition.
+func (s *Source) FollowDates(ctx context.Context, before fact.Rules, after fact.RulesAdopted, now fact.UnixMilli, pictures map[uint32][]byte) error {
+	wanted := rules.DefaultEditions(after.Rules, 0).List
+	was, is := schedule(rules.DefaultEditions(before, 0).List), schedule(wanted)
 	if maps.Equal(was, is) {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, followTimeout)
 	defer cancel()
 	c, err := s.Latest(ctx)
-	if err != nil || !maps.Equal(schedule(c.List), was) {
+	if err != nil || !maps.Equal(schedule(c.List), was) || len(c.Issued) > 0 && after.Rules.Opens <= now {
 		return err
 	}
 	next, rareLimit := fact.Editions{Off: c.Off, Packs: c.Packs}, uint32(1)
 	for _, e := range c.List {
-		if days, kept := is[e.Series]; kept {
-			e.First, e.Last, rareLimit = days[0], days[1], max(rareLimit, e.Limit)
-		} else if e.Series != 0 {
+		days, kept := is[e.Series]
+		switch {
+		case e.Series == 0:
+		case kept:
+			e.First, e.Last = days[0], days[1]
+			if slices.ContainsFunc(wanted, func(w fact.Edition) bool { return w.ID == e.ID && w.Limit != 0 }) {
+				rareLimit = max(rareLimit, e.Limit)
+			}
+		case c.customised(e) || pictures[uint32(e.ID)] != nil:
+			return nil
+		default:
 			continue
 		}
 		next.List = append(next.List, e)
 	}
-	for _, e := range rules.DefaultEditions(after.Rules, 0).List {
+	for _, e := range wanted {
 		if _, exists := was[e.Series]; !exists {
 			if e.Limit != 0 {
 				e.Limit = rareLimit
@@ -46,11 +57,18 @@ func (s *Source) FollowDates(ctx context.Context, before fact.Rules, after fact.
 	return err
 }
 
+// customised reports whether an organiser has added, named or redesigned an edition, or named its series.
+func (c *Catalogue) customised(e fact.Edition) bool {
+	return e.ID >= enamel.FirstCustomEdition || c.Label(e.ID).GetName() != "" || c.Labels.GetSeries()[e.Series] != "" ||
+		c.Design(e.ID) != enamel.ForEdition(uint32(e.ID))
+}
+
 // schedule returns the first and last day of each series.
 func schedule(list []fact.Edition) map[uint32][2]fact.Day {
 	days := map[uint32][2]fact.Day{}
-	for _, e := range slices.DeleteFunc(slices.Clone(list), func(e fact.Edition) bool { return e.Series == 0 }) {
+	for _, e := range list {
 		days[e.Series] = [2]fact.Day{e.First, e.Last}
 	}
+	delete(days, 0)
 	return days
 }

@@ -127,9 +127,10 @@ func (u *Subscriptions) VaultChanged(c vault.Change) {
 	case restrictionstore.Changed:
 		u.byWearer.mark(c.Wearer, Account|heldRequests, 0)
 		u.withdrew(c.Wearer, 0)
-		u.markAll(Holdings, 0) // a suspension hides the wearer's offers
-	case restrictionstore.SuspensionLifted: // no stream follows the author of a hidden request
-		u.markAll(Requests, 0)
+	case restrictionstore.SuspensionImposed: // it hides the wearer's offers
+		u.markAll(Holdings, 0)
+	case restrictionstore.SuspensionLifted: // no stream follows the author of a hidden request or offer
+		u.markAll(Requests|Holdings, 0)
 	case notestore.Changed:
 		for _, s := range u.byWearer[c.Wearer] {
 			s.markPerson(c.About, Friends|heldRequests, 0)
