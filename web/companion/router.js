@@ -46,7 +46,7 @@ function route(visit, views) {
 	const asked = signCode(location.hash) ? "trade" : location.hash.slice(1), name = Object.hasOwn(views, asked) ? asked : screenOf(asked);
 	if (name === "scan" && visit.store.restriction === "suspended") return "tap";
 	if (name === "steps" && visit.store.state.account && !countsSteps(visit)) return "tap";
-	if (name === "trade" && !visit.trading.on) return "tap";
+	if (name === "trade" && !visit.trading.hasAlbum) return "tap";
 	return hasOffer() && !visit.finished ? "connect" : name !== "connect" && Object.hasOwn(views, name) ? name : "tap";
 }
 
@@ -69,8 +69,8 @@ export function startRouter(visit, keepsakeHome) {
 	function render() {
 		if (document.hidden) return;
 		if (["steps", "scan"].includes(current) && route(visit, views) === "tap") return show(); // the account has no step counter, or is suspended
-		if (links.trade.hidden === trading.on) { // trading was turned on or off, or has just loaded
-			links.trade.hidden = !trading.on;
+		if (links.trade.hidden === trading.hasAlbum) { // trading was turned on or off, or has just loaded
+			links.trade.hidden = !trading.hasAlbum;
 			if (current !== "connect" && route(visit, views) !== current) return show();
 		}
 		links.trade.toggleAttribute("data-badge", !visit.finished && trading.packs + trading.received.length + trading.news.length > 0);

@@ -5,9 +5,12 @@ import { albumPages, bestSwap, entriesOf } from "../companion/model/editions.js"
 import { loadLook, saveLook } from "../companion/model/look.js";
 import { Signs } from "../companion/model/signs.js";
 import { Trading } from "../companion/model/trading.js";
+import { tradeCards } from "../companion/view/trade-offers.js";
+import { naming } from "../companion/view/trade-pin.js";
 import { Refused } from "../lib/api.js";
 import { showBrand } from "../lib/brand.js";
 import { pictureIn } from "../lib/enamel-picture.js";
+import words from "../words/trading.js";
 import { equal, test } from "./harness.js";
 import { a, modelTest } from "./model.js";
 import { until } from "./tab.js";
@@ -17,11 +20,13 @@ const series = (number, firstDay, lastDay) => ({ number, firstDay, lastDay, edit
 const editions = { on: true, series: [series(1, "", "2030-01-03"), series(2, "2030-01-04", "2030-01-06"), series(3, "2030-01-07", "")], places: [edition(9)] };
 const holdings = (ids, rest) =>
 	({ day: "2030-01-04", packs: 1, packsLeftToday: 3, nextPack: 1, copies: ids.map((id, i) => ({ edition: id, number: i + 1 })), offers: [], visited: [], trades: [], ...rest });
+/** The id of an offer after the first restore. */
+const restored = seq => String(2 ** 40 + seq);
 
 test("the album and the best swap", () => {
 	const entries = entriesOf({ editions, holdings: holdings([101, 101, 201, 201, 201, 210, 210]) }), { pages, next } = albumPages(entries);
 	equal([pages.map(page => page.series?.number ?? "places"), next.number], [[2, "places", 1], 3]);
-	equal(entriesOf({ editions: { ...editions, on: false }, holdings: holdings([101]) }).size, 0);
+	equal([[], [101]].map(ids => entriesOf({ editions: { ...editions, on: false }, holdings: holdings(ids) }).size), [0, 10]);
 	const swap = (has, lacks) => (found => found ? [found.give.id, found.get.id] : "none")(bestSwap(entries, { has, lacks }));
 	equal(swap([202, 102], [101, 201]), [201, 102]); // the most spares, for a pin that has left the packs
 	equal(swap([202, 110], [201, 210]), [210, 110]);
@@ -59,10 +64,10 @@ modelTest("lost responses, news and a restore", async () => {
 	trading.dismiss(trading.news);
 	await loseResponse();
 	trading.spares.set("", []);
-	await update(2, [], { packs: 0, nextPack: 3, trades: [trade("5", 1)] });
-	equal([trading.packs, trading.spares.size], [0, 0]);
-	await update(2, [], { trades: [trade("5", 1), trade("6", 2)] });
-	equal(news(), ["6"]);
+	await update(2, [], { packs: 0, nextPack: 3, trades: [trade(restored(5), 1)] });
+	equal([trading.packs, trading.spares.size, news()], [0, 0, []]);
+	await update(2, [], { trades: [trade(restored(5), 1), trade(restored(6), 2)] });
+	equal(news(), [restored(6)]);
 
 	let attempts = 0;
 	app.call = async () => { if (attempts++) return { edition: 9, number: 4, again: true }; throw new Refused({ code: "unavailable" }); };
@@ -71,4 +76,44 @@ modelTest("lost responses, news and a restore", async () => {
 	signs.run();
 	await until(() => signs.outcomes.length === 2);
 	equal([signs.outcomes.map(outcome => outcome.again), await editSigns(all => all)], [[false, true], []]);
+});
+
+modelTest("an offer that ends without a trade is reported once", async () => {
+	const { app, store } = a, trading = new Trading(app, store), offer = id => ({ id, sender: "w", recipient: "f", copy: { edition: 201, number: 1 } });
+	const update = (...held) => store.update(() => store.set({ editions, holdings: holdings(...held) }));
+	async function ended(...held) {
+		await update([201], { offers: [offer("5")] });
+		await update(...held);
+		return trading.takeEnded()?.id ?? "none";
+	}
+	trading.run(new AbortController().signal);
+	equal([await ended([201]), trading.takeEnded()], [201, undefined]);
+	equal(await ended([], { trades: [offer("5")] }), "none");
+	equal(await ended([]), "none"); // another trade took the copy
+	equal(await ended([201], { offers: [offer(restored(5))] }), "none");
+	app.call = async () => ({});
+	await trading.answer(offer("5"), false);
+	equal(await ended([201]), "none");
+});
+
+modelTest("a second Accept waits for the cards to settle, and asks about the last copy", async () => {
+	const { app, store } = a, trading = new Trading(app, store), cards = tradeCards({ app, store, trading }), accepted = [];
+	const offers = ["5", "6", "7"].map(id => ({ id, sender: "f", recipient: "w", copy: { edition: 202, number: Number(id) }, wanted: 201 }));
+	const accept = i => cards.element.querySelectorAll(".accept")[i];
+	app.call = async (_, { offer }) => accepted.push(offer);
+	await store.update(() => store.set({ editions, holdings: holdings([201, 201], { offers }) }));
+	cards.render(offers.map(cards.open));
+	equal([accept(0).ariaDisabled, cards.element.querySelector("h2").textContent], [null, "A friend offers a swap"]);
+	equal(naming(words.swapped, ""), ["Swapped with a friend!"]);
+
+	cards.render(offers.slice(1).map(cards.open));
+	accept(0).click();
+	await until(() => accept(0).ariaDisabled === "false");
+	equal(accepted, []);
+
+	accept(0).click();
+	await until(() => accepted.length);
+	accept(1).click();
+	await until(() => document.querySelector("dialog[open]") || accepted.length > 1);
+	equal(accepted, ["6"]);
 });

@@ -12,11 +12,14 @@
 /** @param {{ firstDay: string, lastDay: string }} days @param {string} today @returns {Entry["when"]} */
 const whenOf = ({ firstDay, lastDay }, today) => firstDay > today ? "future" : lastDay && lastDay < today ? "past" : "now";
 
-/** Returns every edition by id, in the organiser's order. It is empty unless trading is on. @param {State} state @returns {Map<number, Entry>} */
+/**
+ * Returns every edition by id, in the organiser's order. It is empty if trading is off and the wearer has no copy.
+ * @param {State} state @returns {Map<number, Entry>}
+ */
 export function entriesOf({ editions, holdings }) {
 	/** @type {Map<number, Entry>} */
 	const entries = new Map();
-	if (!editions?.on || !holdings) return entries;
+	if (!editions || !holdings || !editions.on && !holdings.copies.length) return entries;
 	for (const series of editions.series) {
 		for (const edition of series.editions) entries.set(edition.id, { ...edition, series, numbers: [], when: whenOf(series, holdings.day) });
 	}

@@ -14,8 +14,11 @@ const maxAgeMs = { shown: 30_000, opened: 2_000 };
 /** How long a confirmed command waits for the stream, and how far apart a friend and their pack may arrive. */
 const streamLagMs = 3_000;
 
-/** Identifies a trade. A restore may give its id to another one. @param {TradeOffer} trade */
-const keyOf = ({ id, sender, copy }) => `${id} ${sender} ${copy?.edition} ${copy?.number}`;
+/**
+ * Identifies an offer or a trade across restores. A restore changes the epoch in its id, and may give the rest of the id to another one.
+ * @param {TradeOffer} offer
+ */
+export const keyOf = ({ id, sender, copy }) => `${BigInt(id) % 2n ** 40n} ${sender} ${copy?.edition} ${copy?.number}`;
 
 export class Trading {
 	#app;
@@ -25,6 +28,10 @@ export class Trading {
 	/** When each list was last requested, and the state for which it was. @type {Map<string, { atMs: number, basis: string }>} */
 	#requested = new Map();
 	#earnedMs = 0;
+	/** The offers that this page has answered, by id, and whether it accepted them. @type {Map<string, boolean>} */
+	#answered = new Map();
+	/** The wearer's offers that have left the holdings since takeEnded. @type {TradeOffer[]} */
+	#gone = [];
 	/** The last responses of ListSpares, by friend, or by "" for all friends. @type {Map<string, Spares[]>} */
 	spares = new Map();
 	/** How many copies of each edition exist, once that is loaded. @type {Map<number, number>} */
@@ -43,14 +50,14 @@ export class Trading {
 		return this.#cache.entries;
 	}
 
-	get on() {
+	get hasAlbum() {
 		return this.entries.size > 0;
 	}
 
 	/** The refusal that every command would get now, or "". */
 	get barred() {
-		const { games } = this.#store.state;
-		if (!this.on) return "OFF";
+		const { editions, games } = this.#store.state;
+		if (!editions?.on || !this.hasAlbum) return "OFF";
 		if (games?.finished || this.#app.nowMs >= (Number(games?.closesMs) || Infinity)) return "CLOSED";
 		return this.#store.restriction === "suspended" ? "SUSPENDED" : "";
 	}
@@ -85,7 +92,7 @@ export class Trading {
 	/** The completed trades that the wearer has not dismissed on this device, oldest first. */
 	get news() {
 		const { holdings, seenTrades } = this.#store.state;
-		return this.on && holdings && seenTrades ? holdings.trades.filter(trade => !seenTrades.keys.includes(keyOf(trade))) : [];
+		return this.hasAlbum && holdings && seenTrades ? holdings.trades.filter(trade => !seenTrades.keys.includes(keyOf(trade))) : [];
 	}
 
 	/** @param {TradeOffer[]} trades */
@@ -93,9 +100,16 @@ export class Trading {
 		if (trades.length > 0) this.#store.set({ seenTrades: { keys: [...this.#store.state.seenTrades?.keys ?? [], ...trades.map(keyOf)] } });
 	}
 
+	/** Returns the pin of an offer of the wearer's that ended without a trade, and forgets the others. It skips pins that have moved or were offered again. */
+	takeEnded() {
+		const ended = this.#gone.splice(0).findLast(({ copy, recipient }) => !this.barred && this.offers.every(offer => offer.recipient !== recipient)
+			&& copy && this.entries.get(copy.edition)?.numbers.includes(copy.number));
+		return this.entries.get(ended?.copy?.edition ?? 0);
+	}
+
 	/** Whether the newest friend has earned the wearer a pack. */
 	get earnedPack() {
-		return this.hasSeries && this.#earnedMs > (this.#store.state.met?.atMs ?? Infinity) - streamLagMs;
+		return !this.barred && this.hasSeries && this.#earnedMs > (this.#store.state.met?.atMs ?? Infinity) - streamLagMs;
 	}
 
 	/** Follows the store until the signal aborts. @param {AbortSignal} signal */
@@ -106,6 +120,8 @@ export class Trading {
 			if (position?.epoch !== now?.epoch) for (const cache of [this.#requested, this.spares, this.issued]) cache.clear();
 			if (!holdings || holdings === was && seenTrades) return;
 			if (was?.nextPack && holdings.packs + holdings.nextPack > was.packs + was.nextPack) this.#earnedMs = Date.now();
+			const live = [...holdings.offers, ...holdings.trades].map(keyOf);
+			this.#gone.push(...was?.offers.filter(offer => offer.sender === this.#app.wearer && !this.#answered.has(offer.id) && !live.includes(keyOf(offer))) ?? []);
 			const keys = holdings.trades.map(keyOf).filter(key => seenTrades?.keys.includes(key) ?? true); // a new device has no news
 			if (keys.length !== seenTrades?.keys.length) this.#store.set({ seenTrades: { keys } });
 		}, { signal });
@@ -148,6 +164,14 @@ export class Trading {
 		return Array.from(this.entries.values()).filter(isOwned);
 	}
 
+	/**
+	 * Whether giving a copy would leave none, counting the accepted offers that the stream has yet to report.
+	 * @param {Entry} entry @param {TradeOffer} [offer] the offer that takes the copy
+	 */
+	isLastCopy({ id, numbers }, offer) {
+		return numbers.length - this.received.filter(other => other.wanted === id && other.id !== offer?.id && this.#answered.get(other.id)).length <= 1;
+	}
+
 	/** @param {string} friend @param {Entry} give @param {Entry} [get] absent for a gift */
 	async offer(friend, give, get) {
 		const { id } = await this.command("MakeOffer", { friend, copy: copyToGive(give), wanted: get?.id ?? 0 });
@@ -156,6 +180,7 @@ export class Trading {
 
 	/** Accepts, declines or withdraws an offer. @param {TradeOffer} offer @param {boolean} accept */
 	async answer({ id }, accept) {
+		this.#answered.set(id, accept);
 		await this.command("AnswerOffer", { offer: id, accept });
 		await this.#streamShows(() => this.offers.every(offer => offer.id !== id));
 	}

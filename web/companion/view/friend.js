@@ -62,7 +62,7 @@ function friendParts(visit, friend, head, scanned = false) {
 	let trade;
 	return {
 		showTrade() {
-			if (!trade && visit.trading.on) shared.after((trade = friendTrade(visit, wearer)).element);
+			if (!trade && visit.trading.hasAlbum) shared.after((trade = friendTrade(visit, wearer)).element);
 			trade?.render();
 		},
 		body: [shared, make("div", { className: "private" }, make("label", {}, words.privateNote, note.input), note.status),
@@ -89,13 +89,16 @@ function friendParts(visit, friend, head, scanned = false) {
 /** @param {Visit} visit @param {Friend} friend */
 export function friendRow(visit, friend) {
 	const summary = make("summary"), { body, update, showTrade } = friendParts(visit, friend, summary), details = make("details", { name: "friend" }, summary, ...body);
-	const render = () => { if (details.getClientRects().length) showTrade(); };
-	details.addEventListener("toggle", () => { // only an open row asks for the friend's spares
-		if (!details.open) return visit.store.removeEventListener("change", render);
-		visit.store.addEventListener("change", render, { signal: visit.signal });
-		render();
-	});
-	return { element: make("li", {}, details), update };
+	const render = () => { if (details.open) showTrade(); }; // only an open row asks for the friend's spares
+	details.addEventListener("toggle", render);
+	return {
+		element: make("li", {}, details),
+		/** @param {Friend} latest */
+		update(latest) {
+			update(latest);
+			render();
+		},
+	};
 }
 
 /** The card that scanning a friend shows. @param {Visit} visit @param {Friend} friend */

@@ -35,7 +35,7 @@ export const welcome = (notice, offer) => new Promise(resolve => {
 	void checkEvent();
 	void fetchViews().then(views => views && help.after(views.earlierContacts()));
 	screen(heading(installed ? words.keep.appTitle : words.welcome), notice !== "" && make("p", { className: "error", role: "alert" }, notice), inAppWarning(`${location.origin}/${offer || sign}`),
-		!!sign && make("p", { className: "notice sign" }, tradeWords.signJoin),
+		!!sign && make("p", { className: "notice sign" }, tradeWords.signJoin, make("br"), make("small", {}, tradeWords.signElsewhere)),
 		offer ? scannedNotice(offer) : paragraph(installed ? words.keep.appMeans : words.needsCode),
 		...installed ? [byEmail, pinForm(resolve)] : [pinForm(resolve), byEmail], help, languageChoice());
 });

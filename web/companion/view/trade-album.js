@@ -8,8 +8,8 @@ import words from "../../words/trading.js";
 import { albumPages, bestSwap, isOwned } from "../model/editions.js";
 import { setText } from "./screen.js";
 import { openSheet } from "./sheet.js";
-import { freeFriends, tradeCards } from "./trade-offers.js";
-import { chip, daysText, numberText, pageName, pinName, pinPicture } from "./trade-pin.js";
+import { freeFriends, otherParty, tradeCards } from "./trade-offers.js";
+import { chip, daysText, friendOf, numberText, pageName, pinName, pinPicture } from "./trade-pin.js";
 
 /**
  * @import { Entry } from "../model/editions.js"
@@ -23,7 +23,8 @@ const friendsShown = 10;
 const canTrade = ({ finished, trading }) => !finished && !trading.barred;
 
 /** The friends who have a spare of a missing pin. @param {Visit} visit @param {Entry} entry */
-const sparesOf = (visit, entry) => canTrade(visit) && !isOwned(entry) ? visit.trading.spares.get("")?.filter(({ has }) => has.includes(entry.id)) ?? [] : [];
+const sparesOf = (visit, entry) => canTrade(visit) && !isOwned(entry)
+	? visit.trading.spares.get("")?.filter(({ has, wearer }) => has.includes(entry.id) && friendOf(visit, wearer)) ?? [] : [];
 
 /** How many copies of a limited edition are left, or how many there are if that is unknown. @param {Visit} visit @param {Entry} entry */
 function scarcity(visit, { id, limit, when }) {
@@ -52,23 +53,33 @@ function openPin(visit, id) {
 		fill(head, [name, entry.design, entry.limit, entry.numbers, facts], () => [make("span", { className: "pins" }, pinPicture(entry)), make("div", {}, make("strong", {}, make("bdi", {}, name)),
 			make("span", {}, entry.limit > 0 && chip("rare"), " ", entry.numbers.map(n => numberText(entry, n)).join(" · ")), make("small", {}, facts))]);
 		setText(hint, advice(visit, entry));
-		const friends = trading.owned.length > 0 ? freeFriends(visit, sparesOf(visit, entry)).slice(0, friendsShown) : [];
 		const involves = (/** @type {import("../../lib/messages.js").TradeOffer} */ offer) => offer.wanted === id || offer.copy?.edition === id;
-		cards.render(visit.finished ? [] : [...trading.news.filter(involves).map(cards.done), ...trading.offers.filter(involves).map(cards.open),
-			...friends.map(spares => cards.suggestion(spares.wearer, bestSwap(trading.entries, spares, id), id))]);
+		const offers = trading.offers.filter(involves), holders = sparesOf(visit, entry), free = trading.owned.length > 0 ? freeFriends(visit, holders) : [];
+		const others = holders.filter(spares => !free.includes(spares) && offers.every(offer => otherParty(visit, offer) !== spares.wearer));
+		const friends = [...free.map(spares => cards.suggestion(spares.wearer, bestSwap(trading.entries, spares, id), id)), ...others.map(({ wearer }) => cards.holder(wearer))];
+		cards.render(visit.finished ? [] : [...trading.news.filter(involves).map(cards.done), ...offers.map(cards.open), ...friends.slice(0, friendsShown)]);
 		return name;
 	});
 }
 
-/** @param {Visit} visit @param {Entry} entry @returns {[string, () => HTMLElement]} */
+/** A pin in the album. update changes its texts in place, so that it keeps the focus. @param {Visit} visit @param {Entry} entry */
 function tile(visit, entry) {
 	const { id, limit, numbers, series } = entry, owned = isOwned(entry), name = pinName(entry), available = sparesOf(visit, entry).length > 0;
 	const count = numbers.length > 1 ? `×${numbers.length.toLocaleString(locale)}` : "";
 	const detail = owned ? limit ? numberText(entry, numbers[0]) : "" : available ? words.friendHas : limit ? scarcity(visit, entry) : series ? "" : daysText(entry);
 	const ariaLabel = [name, count, detail, !owned && friendWords.missing, pageName(series)].filter(Boolean).join(", ");
-	return [JSON.stringify([id, entry.design, limit, ariaLabel]), () => make("li", { className: owned ? "owned" : available ? "locked available" : "locked" },
-		make("button", { type: "button", value: String(id), ariaLabel, onclick: () => openPin(visit, id) },
-			pinPicture(entry, !!count && make("b", { className: "count", dir: "ltr" }, count)), make("bdi", {}, name), make("small", {}, detail)))];
+	return {
+		key: JSON.stringify([id, entry.design, limit, name, count]),
+		draw: () => make("li", {}, make("button", { type: "button", value: String(id), onclick: () => openPin(visit, id) },
+			pinPicture(entry, !!count && make("b", { className: "count", dir: "ltr" }, count)), make("bdi", {}, name), make("small"))),
+		/** @param {Element} item */
+		update(item) {
+			const [control, line] = item.querySelectorAll("button, small");
+			item.className = owned ? "owned" : available ? "locked available" : "locked";
+			control.ariaLabel = ariaLabel;
+			setText(line, detail);
+		},
+	};
 }
 
 /** One series, or the places. @param {Visit} visit */
@@ -84,7 +95,9 @@ function albumPage(visit) {
 			element.classList.toggle("complete", complete);
 			fill(head, [name, length, entries.length, line], () => [make("h2", {}, make("bdi", {}, name), make("small", {}, line),
 				make("span", {}, recapWords.outOf({ value: length, all: entries.length }))), bar(length / entries.length)]);
-			arrange(grid, entries.map(entry => tile(visit, entry)));
+			const tiles = entries.map(entry => tile(visit, entry));
+			arrange(grid, tiles.map(({ key, draw }) => [key, draw]));
+			tiles.forEach(({ update }, i) => update(grid.children[i]));
 		},
 	};
 }

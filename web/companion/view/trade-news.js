@@ -2,16 +2,17 @@
 
 import { make } from "../../lib/dom.js";
 import words from "../../words/trading.js";
+import { keyOf } from "../model/trading.js";
 import { find, toast } from "./screen.js";
 import { doneSentence, otherParty } from "./trade-offers.js";
-import { friendName, naming } from "./trade-pin.js";
+import { friendName, naming, pinName } from "./trade-pin.js";
 import { showVisit } from "./trade-reveal.js";
 
 /** Returns a function to call after each render. @param {import("../model/visit.js").Visit} visit */
 export function tradeNews(visit) {
 	const { signs, store, trading, signal } = visit;
 	/** The offers and trades that this page has announced. A stored offer was announced when it arrived. */
-	let known = new Set(trading.received.map(({ id }) => `offer ${id}`)), waiting = false;
+	let known = new Set(trading.received.map(one => `offer ${keyOf(one)}`)), waiting = false;
 	addEventListener("close", () => store.notify(), { capture: true, signal }); // news waits for dialogs
 	signs.run();
 
@@ -32,11 +33,13 @@ export function tradeNews(visit) {
 		if (outcome) return showVisit(visit, outcome);
 		if (document.querySelector("dialog[open]")) return; // a toast would be behind it
 		const { news, received } = trading;
-		const trade = news.findLast(({ id }) => !known.has(`trade ${id}`)), offer = received.findLast(({ id }) => !known.has(`offer ${id}`));
-		known = new Set([...news.map(({ id }) => `trade ${id}`), ...received.map(({ id }) => `offer ${id}`)]);
+		const trade = news.findLast(one => !known.has(`trade ${keyOf(one)}`)), offer = received.findLast(one => !known.has(`offer ${keyOf(one)}`));
+		known = new Set([...news.map(one => `trade ${keyOf(one)}`), ...received.map(one => `offer ${keyOf(one)}`)]);
 		if (offer) announce("trade-offered", naming(offer.wanted ? words.offerFrom : words.giftFrom, friendName(visit, offer.sender)));
 		else if (trade) announce("trade-done", naming(doneSentence(visit, trade), friendName(visit, otherParty(visit, trade))));
 		else if (signs.waiting && !waiting) announce("", [words.signWaits]);
 		waiting = signs.waiting;
+		const kept = !document.querySelector("#met > *") && trading.takeEnded(); // it has no card, so it always needs a toast
+		if (kept) toast("#trade", make("span", {}, ...naming(words.offerEnded, pinName(kept)))).className = "trade-ended";
 	};
 }

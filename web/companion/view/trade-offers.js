@@ -1,12 +1,13 @@
 /** The cards of completed trades, open offers and suggested swaps, and the form for any other offer. */
 
 import { arrange, button, confirmDanger, fill, make } from "../../lib/dom.js";
+import { enamelPin } from "../../lib/enamel.js";
 import common from "../../words/companion.js";
 import words from "../../words/trading.js";
 import { albumPages, bestSwap, copyToGive, isOwned } from "../model/editions.js";
 import { problem, setText } from "./screen.js";
 import { openSheet } from "./sheet.js";
-import { friendName, naming, pageName, pinName, pinPicture, terms } from "./trade-pin.js";
+import { friendName, friendOf, naming, namingText, pageName, pinName, pinPicture, terms } from "./trade-pin.js";
 
 /**
  * @import { Spares, TradeOffer } from "../../lib/messages.js"
@@ -17,13 +18,16 @@ import { friendName, naming, pageName, pinName, pinPicture, terms } from "./trad
  * @typedef {[text: string, work: () => unknown, className: string]} Action
  */
 
-/** Asks before the wearer gives away their only copy. @param {Entry | undefined} entry */
-const mayGive = async entry => entry?.numbers.length !== 1
+/** How long Accept is ignored after the cards have changed, because another offer may have moved under the finger. */
+const settleMs = 600;
+
+/** Asks before the wearer gives away their only copy. @param {Visit["trading"]} trading @param {Entry | undefined} entry @param {TradeOffer} [offer] */
+const mayGive = async (trading, entry, offer) => !entry || !trading.isLastCopy(entry, offer)
 	|| confirmDanger(words.lastAsk, [words.lastMeans({ name: `\u2068${pinName(entry)}\u2069` })], words.giveAway, common.no);
 
 /** Returns whether the offer was sent. @param {Visit} visit @param {string} friend @param {Entry} give @param {Entry} [get] */
 async function send({ trading }, friend, give, get) {
-	if (!await mayGive(give)) return false;
+	if (!await mayGive(trading, give)) return false;
 	await trading.offer(friend, give, get);
 	return true;
 }
@@ -42,19 +46,21 @@ export const doneSentence = ({ app }, { wanted, sender }) => wanted ? words.swap
 /** A list of cards. An error appears below the list, because the card that caused it may disappear. @param {Visit} visit */
 export function tradeCards(visit) {
 	const { app, trading } = visit, element = make("ul", { className: "trade-cards" });
+	let keys = "", settling = 0;
 
 	/**
 	 * @param {string} kind the card's class and, with id, its identity @param {string} id @param {string} wearer
 	 * @param {typeof words.swapped} sentence @param {[Side, Side] | undefined} sides @param {Action[]} actions @param {string} [note] @returns {Card}
 	 */
 	function card(kind, id, wearer, sentence, sides, actions, note = "") {
-		const name = friendName(visit, wearer), label = sentence({ name });
+		const friend = friendOf(visit, wearer), name = friendName(visit, wearer), label = namingText(sentence, name);
 		const shown = sides?.map(({ entry, number, mark }) => [entry?.id, entry?.name, entry?.design, entry?.limit, number, mark]);
 		/** @param {Action} action */
 		const control = ([text, work, className]) =>
 			button(text, () => Promise.resolve(work()).catch(error => problem(error, element)), { className, ariaLabel: `${text}: ${label}` });
-		return [JSON.stringify([kind, id, name, shown, note]), () => make("li", { className: `panel ${kind}` }, make("h2", {}, ...naming(sentence, name)),
-			sides && terms(...sides, kind === "trade-done"), !!note && make("small", {}, note), make("menu", {}, ...actions.map(control)))];
+		return [JSON.stringify([kind, id, name, friend?.design, shown, note, actions.length]), () => make("li", { className: `panel ${kind}` },
+			make("h2", {}, friend && enamelPin({ design: friend.design, wearer }), ...naming(sentence, name)),
+			sides && terms(...sides, kind === "trade-done"), !!note && make("small", {}, note), actions.length > 0 && make("menu", {}, ...actions.map(control)))];
 	}
 
 	/** @param {TradeOffer} trade */
@@ -71,7 +77,7 @@ export function tradeCards(visit) {
 		if (sender === app.wearer) return card("trade-sent", id, recipient, words.offerTo, [giving(offered, copy?.number), getting(wanted)], [[words.withdraw, end, "withdraw"]]);
 		/** @type {Action[]} */
 		const actions = [[words.decline, end, "decline"]];
-		if (possible) actions.push([common.accept, async () => { if (await mayGive(trading.entries.get(offer.wanted))) await trading.answer(offer, true); }, "act accept"]);
+		if (possible) actions.push([common.accept, async () => { if (await mayGive(trading, trading.entries.get(offer.wanted), offer)) await trading.answer(offer, true); }, "act accept"]);
 		return card("trade-received", id, sender, offer.wanted ? words.offerFrom : words.giftFrom, [giving(wanted), getting(offered, copy?.number)], actions,
 			possible ? "" : words.refusals.LACKS_WANTED);
 	}
@@ -84,7 +90,26 @@ export function tradeCards(visit) {
 		return card("trade-suggested", wearer, wearer, wanted ? words.hasSpare : words.tradeWith, swap && [giving(swap.give), getting(swap.get)], actions);
 	}
 
-	return { element, done, open, suggestion, render: (/** @type {Card[]} */ cards) => arrange(element, cards) };
+	/** Names a friend with a spare, to whom the wearer cannot make an offer now. @param {string} wearer */
+	const holder = wearer => card("trade-holder", wearer, wearer, words.hasSpare, undefined, []);
+
+	function markAccepts() {
+		for (const accept of element.querySelectorAll(".accept")) accept.ariaDisabled = String(settling > 0);
+	}
+
+	/** @param {Card[]} cards */
+	function render(cards) {
+		const before = keys;
+		keys = cards.map(([key]) => key).join();
+		arrange(element, cards);
+		if (before && before !== keys) {
+			clearTimeout(settling);
+			settling = setTimeout(() => { settling = 0; markAccepts(); }, settleMs);
+		}
+		if (settling) markAccepts();
+	}
+
+	return { element, done, open, suggestion, holder, render };
 }
 
 /** The friends in a response of ListSpares with whom the wearer has no open offer. @param {Visit} visit @param {Spares[]} [spares] */
@@ -98,7 +123,7 @@ export function friendTrade(visit, wearer) {
 	return {
 		element: cards.element,
 		render() {
-			if (visit.finished || trading.barred || !visit.store.friends.some(friend => friend.wearer === wearer && !friend.erased)) return cards.render([]);
+			if (visit.finished || trading.barred || !friendOf(visit, wearer)) return cards.render([]);
 			trading.loadSpares(wearer, opened);
 			opened = false;
 			const offers = trading.offers.filter(theirs), spares = trading.spares.get(wearer)?.[0], free = !offers.length && trading.owned.length > 0;
@@ -143,14 +168,15 @@ function compose(visit, wearer, giveID = 0, getID = 0) {
 		if (trading.barred || !mine.length || !store.friends.some(friend => friend.wearer === wearer)) return undefined;
 		const missing = albumPages(trading.entries).pages.flatMap(page => page.entries).filter(entry => !isOwned(entry) || entry.id === getID)
 			.sort((a, b) => Number(has.includes(b.id)) - Number(has.includes(a.id)));
-		const give = mine.find(({ id }) => id === giveID) ?? mine[0], get = missing.find(({ id }) => id === getID);
-		[giveID, getID] = [give.id, get?.id ?? 0];
+		giveID ||= mine[0].id;
+		const give = mine.find(({ id }) => id === giveID), get = missing.find(({ id }) => id === getID);
+		submit.disabled = !give || getID > 0 && !get; // a chosen pin has gone, so the wearer must choose again
 		gives.render(mine, lacks, giveID, words.theyLack);
 		gets.render([undefined, ...missing], has, getID, words.theirSpare);
 		fill(heading, name, () => naming(words.tradeWith, name));
-		fill(preview, [giveID, give.numbers, getID], () => [terms(giving(give), getting(get))]);
-		setText(submit, get ? words.offerSwap : words.sendGift);
-		return words.tradeWith({ name });
+		fill(preview, [giveID, give?.numbers, getID, submit.disabled], () => [submit.disabled ? make("p", { className: "status" }, words.choose) : terms(giving(give), getting(get))]);
+		setText(submit, getID ? words.offerSwap : words.sendGift);
+		return namingText(words.tradeWith, name);
 	}
 
 	trading.loadSpares(wearer, true);

@@ -4,10 +4,8 @@ import { make } from "../../lib/dom.js";
 import { enamelPin } from "../../lib/enamel.js";
 import { slot, withNode } from "../../lib/message.js";
 import { locale } from "../../lib/words.js";
-import friendWords from "../../words/friends.js";
 import partWords from "../../words/parts.js";
 import words from "../../words/trading.js";
-import { nameOf } from "./contact.js";
 
 /**
  * @import { Entry } from "../model/editions.js"
@@ -41,13 +39,16 @@ export const pinPicture = ({ id, design, limit }, ...marks) => make("span", { cl
 export const chip = kind => make("b", { className: `chip ${kind}` }, words[kind]);
 
 /** @param {Visit} visit @param {string} wearer */
-export function friendName({ store }, wearer) {
-	const friend = store.friends.find(other => other.wearer === wearer);
-	return friend ? nameOf(friend) : friendWords.unnamed;
-}
+export const friendOf = ({ store }, wearer) => store.friends.find(friend => friend.wearer === wearer && !friend.erased);
+
+/** The name that a friend shares, or "". @param {Visit} visit @param {string} wearer */
+export const friendName = (visit, wearer) => friendOf(visit, wearer)?.card?.name ?? "";
+
+/** A sentence with a name, or about "a friend" if the name is "". @param {(values: { name: string }) => string} sentence @param {string} name */
+export const namingText = (sentence, name) => name ? sentence({ name }) : sentence({ name: words.someone }).replace(/\p{L}/u, first => first.toLocaleUpperCase(locale));
 
 /** The parts of a sentence with a name. @param {(values: { name: string }) => string} sentence @param {string} name */
-export const naming = (sentence, name) => withNode(sentence({ name: slot }), make("bdi", {}, name));
+export const naming = (sentence, name) => name ? withNode(sentence({ name: slot }), make("bdi", {}, name)) : [namingText(sentence, name)];
 
 /** @typedef {{ entry?: Entry, number?: number, mark?: Parameters<typeof chip>[0] | false }} Side one side of a trade. It has no entry if nothing moves. */
 

@@ -40,7 +40,7 @@ export function trade(visit) {
 		album.render();
 		if (visit.finished) return;
 		const { barred, received } = trading, texts = packTexts(visit), ready = trading.packs > 0;
-		setText(status, signs.waiting ? words.signWaits : barred && barred !== "OFF" ? words.refusals[barred] : "");
+		setText(status, signs.waiting ? words.signWaits : barred ? words.refusals[barred] : "");
 		shown = trading.news;
 		urgent.render([...shown.toReversed().map(urgent.done), ...received.map(urgent.open)]);
 		others.render(barred ? [] : [...trading.offers.filter(offer => !received.includes(offer)).map(others.open), ...suggestion()]);
