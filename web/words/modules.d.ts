@@ -1024,6 +1024,7 @@ declare module "*/words/trading.js" {
 		"limited": Template<"n">;
 		"number": Template<"n">;
 		"numberOf": Template<"all" | "n">;
+		"offerEnded": Template<"name">;
 		"offerFrom": Template<"name">;
 		"offerTo": Template<"name">;
 		"packs": Template<"n">;
@@ -1033,7 +1034,7 @@ declare module "*/words/trading.js" {
 		"swapped": Template<"name">;
 		"tradeWith": Template<"name">;
 		"until": Template<"date">;
-	} & Phrases<"again" | "againMeans" | "atPlace" | "choose" | "complete" | "decline" | "earn" | "earnForTomorrow" | "earned" | "friendHas" | "full" | "gave" | "get" | "gift" | "give" | "giveAway" | "got" | "howToGive" | "inPacks" | "lastAsk" | "lastCopy" | "new" | "noPacks" | "noPin" | "noneLeft" | "offerSwap" | "oldSign" | "onlyFriends" | "onlyRare" | "open" | "openNext" | "opening" | "places" | "rare" | "retrying" | "sendGift" | "signJoin" | "signWaits" | "spare" | "theirSpare" | "theyLack" | "title" | "visited" | "withdraw" | "yourPack">;
+	} & Phrases<"again" | "againMeans" | "atPlace" | "choose" | "complete" | "decline" | "earn" | "earnForTomorrow" | "earned" | "friendHas" | "full" | "gave" | "get" | "gift" | "give" | "giveAway" | "got" | "howToGive" | "inPacks" | "lastAsk" | "lastCopy" | "new" | "noPacks" | "noPin" | "noneLeft" | "offerSwap" | "oldSign" | "onlyFriends" | "onlyRare" | "open" | "openNext" | "opening" | "places" | "rare" | "retrying" | "sendGift" | "signElsewhere" | "signJoin" | "signWaits" | "someone" | "spare" | "theirSpare" | "theyLack" | "title" | "visited" | "withdraw" | "yourPack">;
 	export default words;
 }
 

@@ -13,6 +13,7 @@ import (
 	"pinfold/client"
 	"pinfold/cmd/internal/harness"
 	"pinfold/internal/i18n"
+	"pinfold/internal/testkit/browsertest"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -113,7 +114,8 @@ func (v guest) checkTabsFit() {
 func TestCompanionTrading(t *testing.T) {
 	t.Parallel()
 	const fox, cat, panda, bee, lion, whale, booth = 101, 102, 103, 107, 110, 112, 1_000_001
-	v := startVenue(t, noCamera)
+	camera := browsertest.NewCamera(t)
+	v := startVenue(t, camera.Option())
 	ana := v.attendee("en", "Ana Silva", "ana@example.org")
 	ana.wantTexts("nav a", "Pin", "Friends", "Awards", "Me")
 	later := time.Now().AddDate(0, 0, 5).Format(time.DateOnly)
@@ -143,8 +145,10 @@ func TestCompanionTrading(t *testing.T) {
 
 	t.Log("A sign that is scanned before joining gives its pin afterwards")
 	ben := v.smallPhone("ar")
+	ben.setMotion("reduce")
 	ben.open(signs[0])
 	ben.seesTrading("signJoin")
+	ben.seesTrading("signElsewhere")
 	ben.checkTrading("welcome")
 	ben.open(pinLink(v.browser, v.Fixture, t))
 	ben.join("Ben", "ben@example.org")
@@ -175,6 +179,9 @@ func TestCompanionTrading(t *testing.T) {
 	ana.seesTrading("left({ n: 37, all: 40 })")
 	missing := ana.checkTrading("missing")
 	ana.tapOn(".sheet .close")
+	ana.until(fmt.Sprintf(`!document.querySelector("dialog") && (window.tile = document.querySelector('.series [value="%d"]'), tile.focus(), true)`, lion+1))
+	v.editTrading(func(e *gatewayv1.Editions) { e.GetSeries()[0].SetName("Animals") })
+	ana.until(`tile.ariaLabel.includes("Animals") && document.activeElement === tile`)
 
 	t.Log("The suggested swap takes two presses to send and one to accept")
 	ana.showView("friends")
@@ -185,6 +192,9 @@ func TestCompanionTrading(t *testing.T) {
 	ana.tapOn(".sheet .send")
 	ana.seesTrading(`offerTo({ name: "Ben" })`)
 	ben.tapOn("#met .trade-offered")
+	ben.tapOn(fmt.Sprintf(`.available [value="%d"]`, fox))
+	ben.wantTexts(".sheet .trade-cards h2 bdi", "Ana Silva")
+	ben.tapOn(".sheet .close")
 	ben.until(usable(".trade-received .accept", "true"))
 	ben.checkTrading("offer")
 	ben.checkView("offer")
@@ -214,8 +224,28 @@ func TestCompanionTrading(t *testing.T) {
 	ana.tapOn(".sheet .withdraw")
 	ben.until(`!document.querySelector(".trade-received")`)
 	give()
-	ben.tapOn(".trade-received .decline")
+	ben.showView("friends")
+	ben.tapOn(`.switcher [value="list"]`)
+	ben.tapOn(".friends summary")
+	ben.until(usable(".friends .accept", "true"))
+	ben.showView("trade")
+	ben.tapOn(".trading .decline")
+	ben.until(`!document.querySelector(".trading .trade-received")`)
+	ben.showView("friends")
+	ben.until(`!document.querySelector(".friends .accept")`)
+	ben.showView("trade")
+	ana.until(usable(".sheet .choose", "true"))
+	ana.tapOn(".sheet .close")
+	ana.seesTrading(`offerEnded({ name: "Cat" })`)
+	ana.checkTrading("ended")
+	ana.tapOn(".collection .pinboard button")
 	give()
+	ana.tapOn(".sheet .close")
+	ana.showView("trade")
+	ana.tapOn(fmt.Sprintf(`.available [value="%d"]`, lion))
+	ana.wantTexts(".sheet .trade-holder", "Ben has a spare")
+	ana.checkTrading("holder")
+	ana.tapOn(".sheet .close")
 	ana.awaitHistory()
 	if err := chromedp.Do(ana.ctx, chromedp.Navigate("about:blank")); err != nil {
 		t.Fatal(err)
@@ -256,6 +286,38 @@ func TestCompanionTrading(t *testing.T) {
 	}
 	ben.ownsCopies(booth, 1)
 	ana.tapOn(".reveal .done")
+
+	t.Log("The camera reads a sign")
+	ana.showView("tap")
+	ana.until(fmt.Sprintf(`import("/web/lib/qr.js").then(({ qrCode }) => {
+		const frame = document.querySelector(".frame"), other = frame.cloneNode();
+		other.append(qrCode(%q, ""));
+		return !frame.replaceWith(other);
+	})`, "http://"+v.host+"/"+signs[0]))
+	camera.Show(ana.screenshot())
+	ana.showView("trade")
+	ben.goToFragment("#scan")
+	ben.seesTrading("again")
+	ben.tapOn(".reveal .done")
+
+	t.Log("The form cannot be sent after its pin has gone")
+	ben.showView("friends")
+	ben.tapOn(".friends .choose")
+	ben.tapOn(fmt.Sprintf(`.compose [name=get][value="%d"]`, lion+1))
+	v.editTrading(func(e *gatewayv1.Editions) {
+		series := e.GetSeries()[0]
+		series.SetEditions(slices.DeleteFunc(series.GetEditions(), func(e *gatewayv1.Edition) bool { return e.GetId() == lion+1 }))
+	})
+	ben.until(`document.querySelector(".compose + menu .send").disabled`)
+	ben.checkTrading("gone")
+
+	t.Log("While trading is off, the album stays without actions")
+	v.editTrading(func(e *gatewayv1.Editions) { e.SetOn(false) })
+	ana.seesTrading("refusals.OFF")
+	ana.until(`!` + usable(".trading .act, .trading .choose", "true"))
+	ana.ownsCopies(fox, 2)
+	ana.checkTrading("off")
+	v.editTrading(func(e *gatewayv1.Editions) { e.SetOn(true) })
 
 	t.Log("After closing, the album stays without actions, and the recap counts the pins")
 	v.SetClosing(t, client.Now(), harness.Timeout)

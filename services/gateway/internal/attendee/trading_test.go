@@ -450,9 +450,11 @@ func (f *fair) testClosing(t *testing.T) {
 	for what, err := range ann.tryAll(f, ben, offer) {
 		eventtest.WantReason(t, what, err, "CLOSED")
 	}
+	_, err := ann.API.ListSpares(t.Context(), &gatewayv1.ListSparesRequest{})
+	eventtest.WantReason(t, "spares", err, "CLOSED")
 	f.wantUnchanged(t, ann, ben)
 	before := f.board(t).Get(0).GetEditions()
-	_, _, err := f.at[0].OperatorWith(t, "direct").Finish(t.Context())
+	_, _, err = f.at[0].OperatorWith(t, "direct").Finish(t.Context())
 	eventtest.NoError(t, err)
 	after, err := gatewayv1.NewTradingServiceClient(f.at[0].GRPC).ListEditions(t.Context(), &gatewayv1.ListEditionsRequest{})
 	if err != nil || !proto.Equal(after, before) || after.GetPlaces()[0].GetName() != "Red" {
