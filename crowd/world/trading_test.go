@@ -18,8 +18,11 @@ const openPlace, rarePlace fact.EditionID = 4, 5
 // editions returns rules under which copies run out within a run.
 func editions(rare uint32) fact.Editions {
 	return fact.Editions{Packs: fact.Packs{Size: 2, Waiting: 2, PerDay: 2}, List: []fact.Edition{
-		{ID: 1, Series: 1, Weight: 3}, {ID: 2, Series: 1, Weight: 2}, {ID: 3, Series: 1, Weight: 2, Limit: rare},
-		{ID: openPlace}, {ID: rarePlace, Limit: rare},
+		{ID: 1, Series: 1, Weight: 3},
+		{ID: 2, Series: 1, Weight: 2},
+		{ID: 3, Series: 1, Weight: 2, Limit: rare},
+		{ID: openPlace},
+		{ID: rarePlace, Limit: rare},
 	}}
 }
 

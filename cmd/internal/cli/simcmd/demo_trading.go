@@ -106,7 +106,10 @@ func (a attendee) openPacks(ctx context.Context, minSeq uint64, most uint32) (pi
 
 // answerOffers accepts every offer that the attendee can, and declines the others, until the context or the session ends.
 func (a attendee) answerOffers(ctx context.Context) {
-	for state := range a.Updates(ctx, client.State{}, client.TopicHoldings) {
+	for state, err := range a.Updates(ctx, client.State{}, client.TopicHoldings) {
+		if err != nil { // the stream reconnects if it can
+			continue
+		}
 		for _, offer := range state.Holdings.GetOffers() {
 			if offer.GetRecipient() != a.Wearer().String() || !retry.Sleep(ctx, answerDelay) {
 				continue
