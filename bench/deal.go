@@ -105,10 +105,9 @@ func (k *market) deal(ctx context.Context, m meeting) {
 	}
 }
 
-// browse starts the requests of the trading screen, which the page makes on opening it and after its pins change.
+// browse starts the request of the trading screen, which the page makes on opening it and after its pins change.
 func (c *companion) browse(ctx context.Context) {
 	go c.get(ctx, "TradingService/ListSpares", "{}")
-	go c.get(ctx, "TradingService/ListEditions", "{}")
 }
 
 // compare starts the request of a friend's card, which the page makes at the same times.

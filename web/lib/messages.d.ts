@@ -1754,6 +1754,7 @@ export interface ListSparesRequest {
 
 export interface ListSparesResponse {
 	friends: Spares[];
+	issued: { [key: string]: number };
 }
 
 export interface ListStaffRequest {

@@ -75,8 +75,14 @@ func (o *ownership) CompareHoldings(ctx context.Context, req *rewardsv1.CompareH
 			return nil, err
 		}
 	}
-	var b rewardsv1.CompareHoldingsResponse_builder
+	b := rewardsv1.CompareHoldingsResponse_builder{Issued: map[uint32]uint32{}}
 	err = o.query(ctx, req.GetMinSeq(), func(_ uint64, r view.Reader) {
+		editions, _ := trading.InForce(r)
+		for _, e := range editions.List {
+			if e.Limit != 0 {
+				b.Issued[uint32(e.ID)] = trading.CountOf(r, e.ID).Issued
+			}
+		}
 		own := trading.CopiesOf(r, w)
 		var theirs []fact.Copy
 		for i, other := range others {

@@ -34,7 +34,7 @@ export class Trading {
 	#gone = [];
 	/** The last responses of ListSpares, by friend, or by "" for all friends. @type {Map<string, Spares[]>} */
 	spares = new Map();
-	/** How many copies of each edition exist, once that is loaded. @type {Map<number, number>} */
+	/** How many copies of each limited edition exist, once that is loaded. @type {Map<number, number>} */
 	issued = new Map();
 
 	/** @param {import("../../lib/app.js").App} app @param {import("./store.js").Store} store */
@@ -194,32 +194,22 @@ export class Trading {
 		shown.abort();
 	}
 
-	/** Loads the spares of one friend, or of all for "", if they are due. @param {string} friend @param {boolean} opened whether their screen has just opened */
-	loadSpares(friend, opened) {
-		if (this.barred || !this.#store.friends.length) return;
-		this.#load(`spares ${friend}`, opened, () => this.#app.call("TradingService/ListSpares", { friend }), ({ friends }) => this.spares.set(friend, friends));
-	}
-
-	/** Loads the counts of copies if they are due. @param {boolean} opened as in loadSpares */
-	loadCounts(opened) {
-		this.#load("counts", opened, () => this.#app.call("TradingService/ListEditions", {}), ({ series, places }) => {
-			this.issued = new Map([...series.flatMap(one => one.editions), ...places].map(({ id, issued }) => [id, issued]));
-		});
-	}
-
 	/**
-	 * Makes a call if its last response is old, or if the wearer's pins or friends have changed. After a failure, that response stays.
-	 * @template T @param {string} name @param {boolean} opened @param {() => Promise<T>} call @param {(response: T) => unknown} apply
+	 * Loads the spares of one friend, or those of all and the counts of copies for "". It does so if the last response is old, or if the
+	 * wearer's pins or friends have changed. After a failure, that response stays.
+	 * @param {string} friend @param {boolean} opened whether their screen has just opened
 	 */
-	#load(name, opened, call, apply) {
+	loadSpares(friend, opened) {
+		if (this.barred) return;
 		if (!this.#app.online) return this.#requested.clear();
-		const last = this.#requested.get(name), basis = JSON.stringify([this.#store.state.holdings?.copies, this.#store.friends.length]);
+		const last = this.#requested.get(friend), basis = JSON.stringify([this.#store.state.holdings?.copies, this.#store.friends.length]);
 		if (last?.basis === basis && Math.abs(Date.now() - last.atMs) < maxAgeMs[opened ? "opened" : "shown"]) return;
 		const attempt = { atMs: Date.now(), basis };
-		this.#requested.set(name, attempt);
-		call().then(response => {
-			if (this.#requested.get(name) !== attempt) return;
-			apply(response);
+		this.#requested.set(friend, attempt);
+		this.#app.call("TradingService/ListSpares", { friend }).then(({ friends, issued }) => {
+			if (this.#requested.get(friend) !== attempt) return;
+			this.spares.set(friend, friends);
+			if (!friend) this.issued = new Map(Object.entries(issued).map(([id, n]) => [Number(id), n]));
 			this.#store.notify();
 		}, () => {});
 	}

@@ -50,7 +50,6 @@ export function trade(visit) {
 			ready && button(words.open, () => openPack(visit), { className: "act" }))]);
 		if (barred) return;
 		trading.loadSpares("", opened);
-		trading.loadCounts(opened);
 		opened = false;
 	}
 

@@ -635,6 +635,7 @@ func (b0 ListSparesRequest_builder) Build() *ListSparesRequest {
 type ListSparesResponse struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Friends *[]*v11.Spares         `protobuf:"bytes,1,rep,name=friends,proto3"`
+	xxx_hidden_Issued  map[uint32]uint32      `protobuf:"bytes,2,rep,name=issued,proto3" protobuf_key:"varint,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
 }
@@ -673,8 +674,19 @@ func (x *ListSparesResponse) GetFriends() []*v11.Spares {
 	return nil
 }
 
+func (x *ListSparesResponse) GetIssued() map[uint32]uint32 {
+	if x != nil {
+		return x.xxx_hidden_Issued
+	}
+	return nil
+}
+
 func (x *ListSparesResponse) SetFriends(v []*v11.Spares) {
 	x.xxx_hidden_Friends = &v
+}
+
+func (x *ListSparesResponse) SetIssued(v map[uint32]uint32) {
+	x.xxx_hidden_Issued = v
 }
 
 type ListSparesResponse_builder struct {
@@ -683,6 +695,9 @@ type ListSparesResponse_builder struct {
 	// Friends who lack one of the caller's spares come first. A friend is left out if ten earlier ones have each of their
 	// useful spares.
 	Friends []*v11.Spares
+	// The number of issued copies, by limited edition, so that an album needs no other call. It is empty if the request
+	// names a friend.
+	Issued map[uint32]uint32
 }
 
 func (b0 ListSparesResponse_builder) Build() *ListSparesResponse {
@@ -690,6 +705,7 @@ func (b0 ListSparesResponse_builder) Build() *ListSparesResponse {
 	b, x := &b0, m0
 	_, _ = b, x
 	x.xxx_hidden_Friends = &b.Friends
+	x.xxx_hidden_Issued = b.Issued
 	return m0
 }
 
@@ -1161,9 +1177,13 @@ const file_pinfold_gateway_v1_trading_proto_rawDesc = "" +
 	"\amin_seq\x18\x01 \x01(\x04R\x06minSeq\"D\n" +
 	"\x11ListSparesRequest\x12\x16\n" +
 	"\x06friend\x18\x01 \x01(\tR\x06friend\x12\x17\n" +
-	"\amin_seq\x18\x02 \x01(\x04R\x06minSeq\"J\n" +
+	"\amin_seq\x18\x02 \x01(\x04R\x06minSeq\"\xd1\x01\n" +
 	"\x12ListSparesResponse\x124\n" +
-	"\afriends\x18\x01 \x03(\v2\x1a.pinfold.rewards.v1.SparesR\afriends\"%\n" +
+	"\afriends\x18\x01 \x03(\v2\x1a.pinfold.rewards.v1.SparesR\afriends\x12J\n" +
+	"\x06issued\x18\x02 \x03(\v22.pinfold.gateway.v1.ListSparesResponse.IssuedEntryR\x06issued\x1a9\n" +
+	"\vIssuedEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\rR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"%\n" +
 	"\x0fOpenPackRequest\x12\x12\n" +
 	"\x04pack\x18\x01 \x01(\rR\x04pack\"@\n" +
 	"\x10OpenPackResponse\x12,\n" +
@@ -1192,7 +1212,7 @@ const file_pinfold_gateway_v1_trading_proto_rawDesc = "" +
 	"\tMakeOffer\x12$.pinfold.gateway.v1.MakeOfferRequest\x1a\x1e.pinfold.rewards.v1.TradeOffer\"\x05\xa2\x94%\x01\x02\x12\\\n" +
 	"\vAnswerOffer\x12&.pinfold.gateway.v1.AnswerOfferRequest\x1a\x1e.pinfold.rewards.v1.TradeOffer\"\x05\xa2\x94%\x01\x02B,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
 
-var file_pinfold_gateway_v1_trading_proto_msgTypes = make([]protoimpl.MessageInfo, 13)
+var file_pinfold_gateway_v1_trading_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
 var file_pinfold_gateway_v1_trading_proto_goTypes = []any{
 	(*Editions)(nil),            // 0: pinfold.gateway.v1.Editions
 	(*Series)(nil),              // 1: pinfold.gateway.v1.Series
@@ -1207,39 +1227,41 @@ var file_pinfold_gateway_v1_trading_proto_goTypes = []any{
 	(*VisitPlaceResponse)(nil),  // 10: pinfold.gateway.v1.VisitPlaceResponse
 	(*MakeOfferRequest)(nil),    // 11: pinfold.gateway.v1.MakeOfferRequest
 	(*AnswerOfferRequest)(nil),  // 12: pinfold.gateway.v1.AnswerOfferRequest
-	(*v1.Design)(nil),           // 13: pinfold.card.v1.Design
-	(*v11.Spares)(nil),          // 14: pinfold.rewards.v1.Spares
-	(*v12.Copy)(nil),            // 15: pinfold.log.v1.Copy
-	(*v11.Holdings)(nil),        // 16: pinfold.rewards.v1.Holdings
-	(*v11.TradeOffer)(nil),      // 17: pinfold.rewards.v1.TradeOffer
+	nil,                         // 13: pinfold.gateway.v1.ListSparesResponse.IssuedEntry
+	(*v1.Design)(nil),           // 14: pinfold.card.v1.Design
+	(*v11.Spares)(nil),          // 15: pinfold.rewards.v1.Spares
+	(*v12.Copy)(nil),            // 16: pinfold.log.v1.Copy
+	(*v11.Holdings)(nil),        // 17: pinfold.rewards.v1.Holdings
+	(*v11.TradeOffer)(nil),      // 18: pinfold.rewards.v1.TradeOffer
 }
 var file_pinfold_gateway_v1_trading_proto_depIdxs = []int32{
 	1,  // 0: pinfold.gateway.v1.Editions.series:type_name -> pinfold.gateway.v1.Series
 	2,  // 1: pinfold.gateway.v1.Editions.places:type_name -> pinfold.gateway.v1.Edition
 	2,  // 2: pinfold.gateway.v1.Series.editions:type_name -> pinfold.gateway.v1.Edition
-	13, // 3: pinfold.gateway.v1.Edition.design:type_name -> pinfold.card.v1.Design
-	14, // 4: pinfold.gateway.v1.ListSparesResponse.friends:type_name -> pinfold.rewards.v1.Spares
-	15, // 5: pinfold.gateway.v1.OpenPackResponse.copies:type_name -> pinfold.log.v1.Copy
-	15, // 6: pinfold.gateway.v1.MakeOfferRequest.copy:type_name -> pinfold.log.v1.Copy
-	3,  // 7: pinfold.gateway.v1.TradingService.ListEditions:input_type -> pinfold.gateway.v1.ListEditionsRequest
-	4,  // 8: pinfold.gateway.v1.TradingService.GetHoldings:input_type -> pinfold.gateway.v1.GetHoldingsRequest
-	5,  // 9: pinfold.gateway.v1.TradingService.ListSpares:input_type -> pinfold.gateway.v1.ListSparesRequest
-	7,  // 10: pinfold.gateway.v1.TradingService.OpenPack:input_type -> pinfold.gateway.v1.OpenPackRequest
-	9,  // 11: pinfold.gateway.v1.TradingService.VisitPlace:input_type -> pinfold.gateway.v1.VisitPlaceRequest
-	11, // 12: pinfold.gateway.v1.TradingService.MakeOffer:input_type -> pinfold.gateway.v1.MakeOfferRequest
-	12, // 13: pinfold.gateway.v1.TradingService.AnswerOffer:input_type -> pinfold.gateway.v1.AnswerOfferRequest
-	0,  // 14: pinfold.gateway.v1.TradingService.ListEditions:output_type -> pinfold.gateway.v1.Editions
-	16, // 15: pinfold.gateway.v1.TradingService.GetHoldings:output_type -> pinfold.rewards.v1.Holdings
-	6,  // 16: pinfold.gateway.v1.TradingService.ListSpares:output_type -> pinfold.gateway.v1.ListSparesResponse
-	8,  // 17: pinfold.gateway.v1.TradingService.OpenPack:output_type -> pinfold.gateway.v1.OpenPackResponse
-	10, // 18: pinfold.gateway.v1.TradingService.VisitPlace:output_type -> pinfold.gateway.v1.VisitPlaceResponse
-	17, // 19: pinfold.gateway.v1.TradingService.MakeOffer:output_type -> pinfold.rewards.v1.TradeOffer
-	17, // 20: pinfold.gateway.v1.TradingService.AnswerOffer:output_type -> pinfold.rewards.v1.TradeOffer
-	14, // [14:21] is the sub-list for method output_type
-	7,  // [7:14] is the sub-list for method input_type
-	7,  // [7:7] is the sub-list for extension type_name
-	7,  // [7:7] is the sub-list for extension extendee
-	0,  // [0:7] is the sub-list for field type_name
+	14, // 3: pinfold.gateway.v1.Edition.design:type_name -> pinfold.card.v1.Design
+	15, // 4: pinfold.gateway.v1.ListSparesResponse.friends:type_name -> pinfold.rewards.v1.Spares
+	13, // 5: pinfold.gateway.v1.ListSparesResponse.issued:type_name -> pinfold.gateway.v1.ListSparesResponse.IssuedEntry
+	16, // 6: pinfold.gateway.v1.OpenPackResponse.copies:type_name -> pinfold.log.v1.Copy
+	16, // 7: pinfold.gateway.v1.MakeOfferRequest.copy:type_name -> pinfold.log.v1.Copy
+	3,  // 8: pinfold.gateway.v1.TradingService.ListEditions:input_type -> pinfold.gateway.v1.ListEditionsRequest
+	4,  // 9: pinfold.gateway.v1.TradingService.GetHoldings:input_type -> pinfold.gateway.v1.GetHoldingsRequest
+	5,  // 10: pinfold.gateway.v1.TradingService.ListSpares:input_type -> pinfold.gateway.v1.ListSparesRequest
+	7,  // 11: pinfold.gateway.v1.TradingService.OpenPack:input_type -> pinfold.gateway.v1.OpenPackRequest
+	9,  // 12: pinfold.gateway.v1.TradingService.VisitPlace:input_type -> pinfold.gateway.v1.VisitPlaceRequest
+	11, // 13: pinfold.gateway.v1.TradingService.MakeOffer:input_type -> pinfold.gateway.v1.MakeOfferRequest
+	12, // 14: pinfold.gateway.v1.TradingService.AnswerOffer:input_type -> pinfold.gateway.v1.AnswerOfferRequest
+	0,  // 15: pinfold.gateway.v1.TradingService.ListEditions:output_type -> pinfold.gateway.v1.Editions
+	17, // 16: pinfold.gateway.v1.TradingService.GetHoldings:output_type -> pinfold.rewards.v1.Holdings
+	6,  // 17: pinfold.gateway.v1.TradingService.ListSpares:output_type -> pinfold.gateway.v1.ListSparesResponse
+	8,  // 18: pinfold.gateway.v1.TradingService.OpenPack:output_type -> pinfold.gateway.v1.OpenPackResponse
+	10, // 19: pinfold.gateway.v1.TradingService.VisitPlace:output_type -> pinfold.gateway.v1.VisitPlaceResponse
+	18, // 20: pinfold.gateway.v1.TradingService.MakeOffer:output_type -> pinfold.rewards.v1.TradeOffer
+	18, // 21: pinfold.gateway.v1.TradingService.AnswerOffer:output_type -> pinfold.rewards.v1.TradeOffer
+	15, // [15:22] is the sub-list for method output_type
+	8,  // [8:15] is the sub-list for method input_type
+	8,  // [8:8] is the sub-list for extension type_name
+	8,  // [8:8] is the sub-list for extension extendee
+	0,  // [0:8] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_trading_proto_init() }
@@ -1253,7 +1275,7 @@ func file_pinfold_gateway_v1_trading_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_gateway_v1_trading_proto_rawDesc), len(file_pinfold_gateway_v1_trading_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   13,
+			NumMessages:   14,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -715,6 +715,7 @@ func (b0 CompareHoldingsRequest_builder) Build() *CompareHoldingsRequest {
 type CompareHoldingsResponse struct {
 	state             protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Spares *[]*Spares             `protobuf:"bytes,1,rep,name=spares,proto3"`
+	xxx_hidden_Issued map[uint32]uint32      `protobuf:"bytes,2,rep,name=issued,proto3" protobuf_key:"varint,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
 }
@@ -753,8 +754,19 @@ func (x *CompareHoldingsResponse) GetSpares() []*Spares {
 	return nil
 }
 
+func (x *CompareHoldingsResponse) GetIssued() map[uint32]uint32 {
+	if x != nil {
+		return x.xxx_hidden_Issued
+	}
+	return nil
+}
+
 func (x *CompareHoldingsResponse) SetSpares(v []*Spares) {
 	x.xxx_hidden_Spares = &v
+}
+
+func (x *CompareHoldingsResponse) SetIssued(v map[uint32]uint32) {
+	x.xxx_hidden_Issued = v
 }
 
 type CompareHoldingsResponse_builder struct {
@@ -762,6 +774,8 @@ type CompareHoldingsResponse_builder struct {
 
 	// One entry for each of the others, in their order.
 	Spares []*Spares
+	// The number of issued copies, by limited edition.
+	Issued map[uint32]uint32
 }
 
 func (b0 CompareHoldingsResponse_builder) Build() *CompareHoldingsResponse {
@@ -769,6 +783,7 @@ func (b0 CompareHoldingsResponse_builder) Build() *CompareHoldingsResponse {
 	b, x := &b0, m0
 	_, _ = b, x
 	x.xxx_hidden_Spares = &b.Spares
+	x.xxx_hidden_Issued = b.Issued
 	return m0
 }
 
@@ -1126,9 +1141,13 @@ const file_pinfold_rewards_v1_ownership_proto_rawDesc = "" +
 	"\x16CompareHoldingsRequest\x12\x16\n" +
 	"\x06wearer\x18\x01 \x01(\tR\x06wearer\x12\x16\n" +
 	"\x06others\x18\x02 \x03(\tR\x06others\x12\x17\n" +
-	"\amin_seq\x18\x03 \x01(\x04R\x06minSeq\"M\n" +
+	"\amin_seq\x18\x03 \x01(\x04R\x06minSeq\"\xd9\x01\n" +
 	"\x17CompareHoldingsResponse\x122\n" +
-	"\x06spares\x18\x01 \x03(\v2\x1a.pinfold.rewards.v1.SparesR\x06spares\"H\n" +
+	"\x06spares\x18\x01 \x03(\v2\x1a.pinfold.rewards.v1.SparesR\x06spares\x12O\n" +
+	"\x06issued\x18\x02 \x03(\v27.pinfold.rewards.v1.CompareHoldingsResponse.IssuedEntryR\x06issued\x1a9\n" +
+	"\vIssuedEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\rR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"H\n" +
 	"\x06Spares\x12\x16\n" +
 	"\x06wearer\x18\x01 \x01(\tR\x06wearer\x12\x10\n" +
 	"\x03has\x18\x02 \x03(\rR\x03has\x12\x14\n" +
@@ -1150,7 +1169,7 @@ const file_pinfold_rewards_v1_ownership_proto_rawDesc = "" +
 	"\n" +
 	"GetOutcome\x12%.pinfold.rewards.v1.GetOutcomeRequest\x1a&.pinfold.rewards.v1.GetOutcomeResponse\"\x05\xa2\x94%\x01\tB,Z*pinfold/proto/pinfold/rewards/v1;rewardsv1b\x06proto3"
 
-var file_pinfold_rewards_v1_ownership_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
+var file_pinfold_rewards_v1_ownership_proto_msgTypes = make([]protoimpl.MessageInfo, 13)
 var file_pinfold_rewards_v1_ownership_proto_goTypes = []any{
 	(*GetEditionsRequest)(nil),      // 0: pinfold.rewards.v1.GetEditionsRequest
 	(*GetEditionsResponse)(nil),     // 1: pinfold.rewards.v1.GetEditionsResponse
@@ -1164,36 +1183,38 @@ var file_pinfold_rewards_v1_ownership_proto_goTypes = []any{
 	(*GetOutcomeResponse)(nil),      // 9: pinfold.rewards.v1.GetOutcomeResponse
 	nil,                             // 10: pinfold.rewards.v1.GetEditionsResponse.IssuedEntry
 	nil,                             // 11: pinfold.rewards.v1.GetEditionsResponse.VisitsEntry
-	(*v1.EditionsAdopted)(nil),      // 12: pinfold.log.v1.EditionsAdopted
-	(*v1.Copy)(nil),                 // 13: pinfold.log.v1.Copy
-	(v1.TradeRefusal)(0),            // 14: pinfold.log.v1.TradeRefusal
+	nil,                             // 12: pinfold.rewards.v1.CompareHoldingsResponse.IssuedEntry
+	(*v1.EditionsAdopted)(nil),      // 13: pinfold.log.v1.EditionsAdopted
+	(*v1.Copy)(nil),                 // 14: pinfold.log.v1.Copy
+	(v1.TradeRefusal)(0),            // 15: pinfold.log.v1.TradeRefusal
 }
 var file_pinfold_rewards_v1_ownership_proto_depIdxs = []int32{
-	12, // 0: pinfold.rewards.v1.GetEditionsResponse.editions:type_name -> pinfold.log.v1.EditionsAdopted
+	13, // 0: pinfold.rewards.v1.GetEditionsResponse.editions:type_name -> pinfold.log.v1.EditionsAdopted
 	10, // 1: pinfold.rewards.v1.GetEditionsResponse.issued:type_name -> pinfold.rewards.v1.GetEditionsResponse.IssuedEntry
 	11, // 2: pinfold.rewards.v1.GetEditionsResponse.visits:type_name -> pinfold.rewards.v1.GetEditionsResponse.VisitsEntry
-	13, // 3: pinfold.rewards.v1.Holdings.copies:type_name -> pinfold.log.v1.Copy
+	14, // 3: pinfold.rewards.v1.Holdings.copies:type_name -> pinfold.log.v1.Copy
 	4,  // 4: pinfold.rewards.v1.Holdings.offers:type_name -> pinfold.rewards.v1.TradeOffer
 	4,  // 5: pinfold.rewards.v1.Holdings.trades:type_name -> pinfold.rewards.v1.TradeOffer
-	13, // 6: pinfold.rewards.v1.TradeOffer.copy:type_name -> pinfold.log.v1.Copy
-	13, // 7: pinfold.rewards.v1.TradeOffer.returned:type_name -> pinfold.log.v1.Copy
+	14, // 6: pinfold.rewards.v1.TradeOffer.copy:type_name -> pinfold.log.v1.Copy
+	14, // 7: pinfold.rewards.v1.TradeOffer.returned:type_name -> pinfold.log.v1.Copy
 	7,  // 8: pinfold.rewards.v1.CompareHoldingsResponse.spares:type_name -> pinfold.rewards.v1.Spares
-	14, // 9: pinfold.rewards.v1.GetOutcomeResponse.refusal:type_name -> pinfold.log.v1.TradeRefusal
-	13, // 10: pinfold.rewards.v1.GetOutcomeResponse.copies:type_name -> pinfold.log.v1.Copy
-	4,  // 11: pinfold.rewards.v1.GetOutcomeResponse.offer:type_name -> pinfold.rewards.v1.TradeOffer
-	0,  // 12: pinfold.rewards.v1.OwnershipService.GetEditions:input_type -> pinfold.rewards.v1.GetEditionsRequest
-	2,  // 13: pinfold.rewards.v1.OwnershipService.GetHoldings:input_type -> pinfold.rewards.v1.GetHoldingsRequest
-	5,  // 14: pinfold.rewards.v1.OwnershipService.CompareHoldings:input_type -> pinfold.rewards.v1.CompareHoldingsRequest
-	8,  // 15: pinfold.rewards.v1.OwnershipService.GetOutcome:input_type -> pinfold.rewards.v1.GetOutcomeRequest
-	1,  // 16: pinfold.rewards.v1.OwnershipService.GetEditions:output_type -> pinfold.rewards.v1.GetEditionsResponse
-	3,  // 17: pinfold.rewards.v1.OwnershipService.GetHoldings:output_type -> pinfold.rewards.v1.Holdings
-	6,  // 18: pinfold.rewards.v1.OwnershipService.CompareHoldings:output_type -> pinfold.rewards.v1.CompareHoldingsResponse
-	9,  // 19: pinfold.rewards.v1.OwnershipService.GetOutcome:output_type -> pinfold.rewards.v1.GetOutcomeResponse
-	16, // [16:20] is the sub-list for method output_type
-	12, // [12:16] is the sub-list for method input_type
-	12, // [12:12] is the sub-list for extension type_name
-	12, // [12:12] is the sub-list for extension extendee
-	0,  // [0:12] is the sub-list for field type_name
+	12, // 9: pinfold.rewards.v1.CompareHoldingsResponse.issued:type_name -> pinfold.rewards.v1.CompareHoldingsResponse.IssuedEntry
+	15, // 10: pinfold.rewards.v1.GetOutcomeResponse.refusal:type_name -> pinfold.log.v1.TradeRefusal
+	14, // 11: pinfold.rewards.v1.GetOutcomeResponse.copies:type_name -> pinfold.log.v1.Copy
+	4,  // 12: pinfold.rewards.v1.GetOutcomeResponse.offer:type_name -> pinfold.rewards.v1.TradeOffer
+	0,  // 13: pinfold.rewards.v1.OwnershipService.GetEditions:input_type -> pinfold.rewards.v1.GetEditionsRequest
+	2,  // 14: pinfold.rewards.v1.OwnershipService.GetHoldings:input_type -> pinfold.rewards.v1.GetHoldingsRequest
+	5,  // 15: pinfold.rewards.v1.OwnershipService.CompareHoldings:input_type -> pinfold.rewards.v1.CompareHoldingsRequest
+	8,  // 16: pinfold.rewards.v1.OwnershipService.GetOutcome:input_type -> pinfold.rewards.v1.GetOutcomeRequest
+	1,  // 17: pinfold.rewards.v1.OwnershipService.GetEditions:output_type -> pinfold.rewards.v1.GetEditionsResponse
+	3,  // 18: pinfold.rewards.v1.OwnershipService.GetHoldings:output_type -> pinfold.rewards.v1.Holdings
+	6,  // 19: pinfold.rewards.v1.OwnershipService.CompareHoldings:output_type -> pinfold.rewards.v1.CompareHoldingsResponse
+	9,  // 20: pinfold.rewards.v1.OwnershipService.GetOutcome:output_type -> pinfold.rewards.v1.GetOutcomeResponse
+	17, // [17:21] is the sub-list for method output_type
+	13, // [13:17] is the sub-list for method input_type
+	13, // [13:13] is the sub-list for extension type_name
+	13, // [13:13] is the sub-list for extension extendee
+	0,  // [0:13] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_rewards_v1_ownership_proto_init() }
@@ -1207,7 +1228,7 @@ func file_pinfold_rewards_v1_ownership_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_rewards_v1_ownership_proto_rawDesc), len(file_pinfold_rewards_v1_ownership_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   12,
+			NumMessages:   13,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

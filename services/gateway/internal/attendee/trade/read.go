@@ -88,19 +88,21 @@ func (h *Handler) ListSpares(ctx context.Context, req *gatewayv1.ListSparesReque
 		return nil, err
 	}
 	var all []*rewardsv1.Spares
-	for page := range slices.Chunk(friends, friendsPerPage) {
+	var b gatewayv1.ListSparesResponse_builder
+	for at := 0; at == 0 || at < len(friends); at += friendsPerPage { // without friends, the call still returns the counts
 		compared, err := h.Services.Ownership.CompareHoldings(ctx, rewardsv1.CompareHoldingsRequest_builder{
-			Wearer: wearer.String(), Others: page, MinSeq: max(req.GetMinSeq(), h.Editions.Seen()),
+			Wearer: wearer.String(), Others: friends[at:min(at+friendsPerPage, len(friends))], MinSeq: max(req.GetMinSeq(), h.Editions.Seen()),
 		}.Build())
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, compared.GetSpares()...)
+		if all = append(all, compared.GetSpares()...); req.GetFriend() == "" {
+			b.Issued = compared.GetIssued()
+		}
 	}
 	slices.SortStableFunc(all, func(a, b *rewardsv1.Spares) int {
 		return cmp.Compare(min(len(b.GetLacks()), 1), min(len(a.GetLacks()), 1))
 	})
-	var b gatewayv1.ListSparesResponse_builder
 	listed := map[uint32]int{}
 	for _, spares := range all {
 		if req.GetFriend() == "" && !slices.ContainsFunc(spares.GetHas(), func(id uint32) bool { return listed[id] < friendsPerEdition }) {
