@@ -15,7 +15,7 @@ const maxZoneShift = 2
 
 // packs is a wearer's record of packs.
 type packs struct {
-	MostFriends uint32
+	MostFriends uint32 // the highest count before a friendship ended
 	Waiting     uint32
 	Opened      uint32
 	Day         fact.Day // the latest on which a pack was opened
@@ -44,10 +44,14 @@ func CountFriends(tx kv.Tx, w fact.WearerID, before, after uint32) {
 		return
 	}
 	p := packsOf(tx, w)
-	if after > max(p.MostFriends, before) && p.Waiting < headOf(tx).Packs.Waiting {
+	switch {
+	case after < before:
+		p.MostFriends = max(p.MostFriends, before)
+	case after > p.MostFriends && p.Waiting < headOf(tx).Packs.Waiting:
 		p.Waiting++
+	default: // most friendships cost no write
+		return
 	}
-	p.MostFriends = max(p.MostFriends, before, after)
 	store(tx, bucketPacks, w[:], p)
 }
 

@@ -1,6 +1,8 @@
 package watch
 
 import (
+	"cmp"
+
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/badgestore"
@@ -49,7 +51,7 @@ func (u *Subscriptions) factRead(e fact.Entry, wearers []fact.WearerID) {
 		u.markAll(Editions|Holdings, e.Seq)
 	}
 	for _, w := range traders(e.Fact) {
-		u.byWearer.mark(w, Holdings, e.Seq)
+		u.byWearer.mark(w, Holdings, cmp.Or(e.Derivation.Cause, e.Seq)) // the view changes with the cause
 	}
 	for _, w := range wearers {
 		u.byWearer.mark(w, own, e.Seq)
