@@ -117,7 +117,7 @@ compat: ## Check the protobuf and Go APIs against every release
 	set -e; for release in $(RELEASES); do tools/check-api $$release; done
 
 # These take longest, or repeat a journey in other conditions.
-SLOW_BROWSER := TestOwnEvent|TestBoardTwoGateways|TestCompanionKeepsake|TestCompanionRecovery|TestCompanionLayoutShift|TestCompanionConditions|TestCompanionLargeText|TestCompanionFilteringProxy|TestBoardTrading|TestDeskFollowsACopy
+SLOW_BROWSER := TestOwnEvent|TestBoardTwoGateways|TestCompanionKeepsake|TestCompanionRecovery|TestCompanionLayoutShift|TestCompanionConditions|TestCompanionLargeText|TestCompanionFilteringProxy|TestBoardTrading|TestDeskFollowsACopy|TestBrowserRarePins
 
 browser-test: ## Test the pages in Chromium, and the main journey with WebKit
 	go test $(QUICK) -tags browser -timeout 30m -count 1 ./web
