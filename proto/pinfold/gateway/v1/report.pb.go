@@ -471,33 +471,31 @@ func (b0 ReportChunk_builder) Build() *ReportChunk {
 // ReportTotals holds the headline figures of a report. All figures except the two about invitations include erased
 // wearers.
 type ReportTotals struct {
-	state                          protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Invited             uint64                 `protobuf:"varint,1,opt,name=invited,proto3"`
-	xxx_hidden_JoinedByInvitation  uint64                 `protobuf:"varint,2,opt,name=joined_by_invitation,json=joinedByInvitation,proto3"`
-	xxx_hidden_Joined              uint64                 `protobuf:"varint,3,opt,name=joined,proto3"`
-	xxx_hidden_MadeFirstFriend     uint64                 `protobuf:"varint,4,opt,name=made_first_friend,json=madeFirstFriend,proto3"`
-	xxx_hidden_FriendshipsFormed   uint64                 `protobuf:"varint,5,opt,name=friendships_formed,json=friendshipsFormed,proto3"`
-	xxx_hidden_FriendshipsEnded    uint64                 `protobuf:"varint,6,opt,name=friendships_ended,json=friendshipsEnded,proto3"`
-	xxx_hidden_FriendshipsCurrent  uint64                 `protobuf:"varint,7,opt,name=friendships_current,json=friendshipsCurrent,proto3"`
-	xxx_hidden_MedalsAwarded       uint64                 `protobuf:"varint,8,opt,name=medals_awarded,json=medalsAwarded,proto3"`
-	xxx_hidden_MedalsRevoked       uint64                 `protobuf:"varint,9,opt,name=medals_revoked,json=medalsRevoked,proto3"`
-	xxx_hidden_BronzeAwarded       uint64                 `protobuf:"varint,10,opt,name=bronze_awarded,json=bronzeAwarded,proto3"`
-	xxx_hidden_SilverAwarded       uint64                 `protobuf:"varint,11,opt,name=silver_awarded,json=silverAwarded,proto3"`
-	xxx_hidden_GoldAwarded         uint64                 `protobuf:"varint,12,opt,name=gold_awarded,json=goldAwarded,proto3"`
-	xxx_hidden_BackgroundsUnlocked uint64                 `protobuf:"varint,13,opt,name=backgrounds_unlocked,json=backgroundsUnlocked,proto3"`
-	xxx_hidden_Steps               uint64                 `protobuf:"varint,14,opt,name=steps,proto3"`
-	xxx_hidden_Walkers             uint64                 `protobuf:"varint,15,opt,name=walkers,proto3"`
-	xxx_hidden_StepGoalsReached    uint64                 `protobuf:"varint,16,opt,name=step_goals_reached,json=stepGoalsReached,proto3"`
-	xxx_hidden_Facts               uint64                 `protobuf:"varint,17,opt,name=facts,proto3"`
-	xxx_hidden_PacksOpened         uint64                 `protobuf:"varint,18,opt,name=packs_opened,json=packsOpened,proto3,oneof"`
-	xxx_hidden_CopiesIssued        uint64                 `protobuf:"varint,19,opt,name=copies_issued,json=copiesIssued,proto3,oneof"`
-	xxx_hidden_Swaps               uint64                 `protobuf:"varint,20,opt,name=swaps,proto3,oneof"`
-	xxx_hidden_Gifts               uint64                 `protobuf:"varint,21,opt,name=gifts,proto3,oneof"`
-	xxx_hidden_PlaceVisits         uint64                 `protobuf:"varint,22,opt,name=place_visits,json=placeVisits,proto3,oneof"`
-	XXX_raceDetectHookData         protoimpl.RaceDetectHookData
-	XXX_presence                   [1]uint32
-	unknownFields                  protoimpl.UnknownFields
-	sizeCache                      protoimpl.SizeCache
+	state                            protoimpl.MessageState               `protogen:"opaque.v1"`
+	xxx_hidden_Invited               uint64                               `protobuf:"varint,1,opt,name=invited,proto3"`
+	xxx_hidden_JoinedByInvitation    uint64                               `protobuf:"varint,2,opt,name=joined_by_invitation,json=joinedByInvitation,proto3"`
+	xxx_hidden_Joined                uint64                               `protobuf:"varint,3,opt,name=joined,proto3"`
+	xxx_hidden_MadeFirstFriend       uint64                               `protobuf:"varint,4,opt,name=made_first_friend,json=madeFirstFriend,proto3"`
+	xxx_hidden_FriendshipsFormed     uint64                               `protobuf:"varint,5,opt,name=friendships_formed,json=friendshipsFormed,proto3"`
+	xxx_hidden_FriendshipsEnded      uint64                               `protobuf:"varint,6,opt,name=friendships_ended,json=friendshipsEnded,proto3"`
+	xxx_hidden_FriendshipsCurrent    uint64                               `protobuf:"varint,7,opt,name=friendships_current,json=friendshipsCurrent,proto3"`
+	xxx_hidden_MedalsAwarded         uint64                               `protobuf:"varint,8,opt,name=medals_awarded,json=medalsAwarded,proto3"`
+	xxx_hidden_MedalsRevoked         uint64                               `protobuf:"varint,9,opt,name=medals_revoked,json=medalsRevoked,proto3"`
+	xxx_hidden_BronzeAwarded         uint64                               `protobuf:"varint,10,opt,name=bronze_awarded,json=bronzeAwarded,proto3"`
+	xxx_hidden_SilverAwarded         uint64                               `protobuf:"varint,11,opt,name=silver_awarded,json=silverAwarded,proto3"`
+	xxx_hidden_GoldAwarded           uint64                               `protobuf:"varint,12,opt,name=gold_awarded,json=goldAwarded,proto3"`
+	xxx_hidden_BackgroundsUnlocked   uint64                               `protobuf:"varint,13,opt,name=backgrounds_unlocked,json=backgroundsUnlocked,proto3"`
+	xxx_hidden_Steps                 uint64                               `protobuf:"varint,14,opt,name=steps,proto3"`
+	xxx_hidden_Walkers               uint64                               `protobuf:"varint,15,opt,name=walkers,proto3"`
+	xxx_hidden_StepGoalsReached      uint64                               `protobuf:"varint,16,opt,name=step_goals_reached,json=stepGoalsReached,proto3"`
+	xxx_hidden_Facts                 uint64                               `protobuf:"varint,17,opt,name=facts,proto3"`
+	xxx_hidden_PacksOpenedIfTrading  isReportTotals_PacksOpenedIfTrading  `protobuf_oneof:"packs_opened_if_trading"`
+	xxx_hidden_CopiesIssuedIfTrading isReportTotals_CopiesIssuedIfTrading `protobuf_oneof:"copies_issued_if_trading"`
+	xxx_hidden_SwapsIfTrading        isReportTotals_SwapsIfTrading        `protobuf_oneof:"swaps_if_trading"`
+	xxx_hidden_GiftsIfTrading        isReportTotals_GiftsIfTrading        `protobuf_oneof:"gifts_if_trading"`
+	xxx_hidden_PlaceVisitsIfTrading  isReportTotals_PlaceVisitsIfTrading  `protobuf_oneof:"place_visits_if_trading"`
+	unknownFields                    protoimpl.UnknownFields
+	sizeCache                        protoimpl.SizeCache
 }
 
 func (x *ReportTotals) Reset() {
@@ -646,35 +644,45 @@ func (x *ReportTotals) GetFacts() uint64 {
 
 func (x *ReportTotals) GetPacksOpened() uint64 {
 	if x != nil {
-		return x.xxx_hidden_PacksOpened
+		if x, ok := x.xxx_hidden_PacksOpenedIfTrading.(*reportTotals_PacksOpened); ok {
+			return x.PacksOpened
+		}
 	}
 	return 0
 }
 
 func (x *ReportTotals) GetCopiesIssued() uint64 {
 	if x != nil {
-		return x.xxx_hidden_CopiesIssued
+		if x, ok := x.xxx_hidden_CopiesIssuedIfTrading.(*reportTotals_CopiesIssued); ok {
+			return x.CopiesIssued
+		}
 	}
 	return 0
 }
 
 func (x *ReportTotals) GetSwaps() uint64 {
 	if x != nil {
-		return x.xxx_hidden_Swaps
+		if x, ok := x.xxx_hidden_SwapsIfTrading.(*reportTotals_Swaps); ok {
+			return x.Swaps
+		}
 	}
 	return 0
 }
 
 func (x *ReportTotals) GetGifts() uint64 {
 	if x != nil {
-		return x.xxx_hidden_Gifts
+		if x, ok := x.xxx_hidden_GiftsIfTrading.(*reportTotals_Gifts); ok {
+			return x.Gifts
+		}
 	}
 	return 0
 }
 
 func (x *ReportTotals) GetPlaceVisits() uint64 {
 	if x != nil {
-		return x.xxx_hidden_PlaceVisits
+		if x, ok := x.xxx_hidden_PlaceVisitsIfTrading.(*reportTotals_PlaceVisits); ok {
+			return x.PlaceVisits
+		}
 	}
 	return 0
 }
@@ -748,88 +756,223 @@ func (x *ReportTotals) SetFacts(v uint64) {
 }
 
 func (x *ReportTotals) SetPacksOpened(v uint64) {
-	x.xxx_hidden_PacksOpened = v
-	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 17, 22)
+	x.xxx_hidden_PacksOpenedIfTrading = &reportTotals_PacksOpened{v}
 }
 
 func (x *ReportTotals) SetCopiesIssued(v uint64) {
-	x.xxx_hidden_CopiesIssued = v
-	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 18, 22)
+	x.xxx_hidden_CopiesIssuedIfTrading = &reportTotals_CopiesIssued{v}
 }
 
 func (x *ReportTotals) SetSwaps(v uint64) {
-	x.xxx_hidden_Swaps = v
-	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 19, 22)
+	x.xxx_hidden_SwapsIfTrading = &reportTotals_Swaps{v}
 }
 
 func (x *ReportTotals) SetGifts(v uint64) {
-	x.xxx_hidden_Gifts = v
-	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 20, 22)
+	x.xxx_hidden_GiftsIfTrading = &reportTotals_Gifts{v}
 }
 
 func (x *ReportTotals) SetPlaceVisits(v uint64) {
-	x.xxx_hidden_PlaceVisits = v
-	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 21, 22)
+	x.xxx_hidden_PlaceVisitsIfTrading = &reportTotals_PlaceVisits{v}
+}
+
+func (x *ReportTotals) HasPacksOpenedIfTrading() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_PacksOpenedIfTrading != nil
 }
 
 func (x *ReportTotals) HasPacksOpened() bool {
 	if x == nil {
 		return false
 	}
-	return protoimpl.X.Present(&(x.XXX_presence[0]), 17)
+	_, ok := x.xxx_hidden_PacksOpenedIfTrading.(*reportTotals_PacksOpened)
+	return ok
+}
+
+func (x *ReportTotals) HasCopiesIssuedIfTrading() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_CopiesIssuedIfTrading != nil
 }
 
 func (x *ReportTotals) HasCopiesIssued() bool {
 	if x == nil {
 		return false
 	}
-	return protoimpl.X.Present(&(x.XXX_presence[0]), 18)
+	_, ok := x.xxx_hidden_CopiesIssuedIfTrading.(*reportTotals_CopiesIssued)
+	return ok
+}
+
+func (x *ReportTotals) HasSwapsIfTrading() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_SwapsIfTrading != nil
 }
 
 func (x *ReportTotals) HasSwaps() bool {
 	if x == nil {
 		return false
 	}
-	return protoimpl.X.Present(&(x.XXX_presence[0]), 19)
+	_, ok := x.xxx_hidden_SwapsIfTrading.(*reportTotals_Swaps)
+	return ok
+}
+
+func (x *ReportTotals) HasGiftsIfTrading() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_GiftsIfTrading != nil
 }
 
 func (x *ReportTotals) HasGifts() bool {
 	if x == nil {
 		return false
 	}
-	return protoimpl.X.Present(&(x.XXX_presence[0]), 20)
+	_, ok := x.xxx_hidden_GiftsIfTrading.(*reportTotals_Gifts)
+	return ok
+}
+
+func (x *ReportTotals) HasPlaceVisitsIfTrading() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_PlaceVisitsIfTrading != nil
 }
 
 func (x *ReportTotals) HasPlaceVisits() bool {
 	if x == nil {
 		return false
 	}
-	return protoimpl.X.Present(&(x.XXX_presence[0]), 21)
+	_, ok := x.xxx_hidden_PlaceVisitsIfTrading.(*reportTotals_PlaceVisits)
+	return ok
+}
+
+func (x *ReportTotals) ClearPacksOpenedIfTrading() {
+	x.xxx_hidden_PacksOpenedIfTrading = nil
 }
 
 func (x *ReportTotals) ClearPacksOpened() {
-	protoimpl.X.ClearPresent(&(x.XXX_presence[0]), 17)
-	x.xxx_hidden_PacksOpened = 0
+	if _, ok := x.xxx_hidden_PacksOpenedIfTrading.(*reportTotals_PacksOpened); ok {
+		x.xxx_hidden_PacksOpenedIfTrading = nil
+	}
+}
+
+func (x *ReportTotals) ClearCopiesIssuedIfTrading() {
+	x.xxx_hidden_CopiesIssuedIfTrading = nil
 }
 
 func (x *ReportTotals) ClearCopiesIssued() {
-	protoimpl.X.ClearPresent(&(x.XXX_presence[0]), 18)
-	x.xxx_hidden_CopiesIssued = 0
+	if _, ok := x.xxx_hidden_CopiesIssuedIfTrading.(*reportTotals_CopiesIssued); ok {
+		x.xxx_hidden_CopiesIssuedIfTrading = nil
+	}
+}
+
+func (x *ReportTotals) ClearSwapsIfTrading() {
+	x.xxx_hidden_SwapsIfTrading = nil
 }
 
 func (x *ReportTotals) ClearSwaps() {
-	protoimpl.X.ClearPresent(&(x.XXX_presence[0]), 19)
-	x.xxx_hidden_Swaps = 0
+	if _, ok := x.xxx_hidden_SwapsIfTrading.(*reportTotals_Swaps); ok {
+		x.xxx_hidden_SwapsIfTrading = nil
+	}
+}
+
+func (x *ReportTotals) ClearGiftsIfTrading() {
+	x.xxx_hidden_GiftsIfTrading = nil
 }
 
 func (x *ReportTotals) ClearGifts() {
-	protoimpl.X.ClearPresent(&(x.XXX_presence[0]), 20)
-	x.xxx_hidden_Gifts = 0
+	if _, ok := x.xxx_hidden_GiftsIfTrading.(*reportTotals_Gifts); ok {
+		x.xxx_hidden_GiftsIfTrading = nil
+	}
+}
+
+func (x *ReportTotals) ClearPlaceVisitsIfTrading() {
+	x.xxx_hidden_PlaceVisitsIfTrading = nil
 }
 
 func (x *ReportTotals) ClearPlaceVisits() {
-	protoimpl.X.ClearPresent(&(x.XXX_presence[0]), 21)
-	x.xxx_hidden_PlaceVisits = 0
+	if _, ok := x.xxx_hidden_PlaceVisitsIfTrading.(*reportTotals_PlaceVisits); ok {
+		x.xxx_hidden_PlaceVisitsIfTrading = nil
+	}
+}
+
+const ReportTotals_PacksOpenedIfTrading_not_set_case case_ReportTotals_PacksOpenedIfTrading = 0
+const ReportTotals_PacksOpened_case case_ReportTotals_PacksOpenedIfTrading = 18
+
+func (x *ReportTotals) WhichPacksOpenedIfTrading() case_ReportTotals_PacksOpenedIfTrading {
+	if x == nil {
+		return ReportTotals_PacksOpenedIfTrading_not_set_case
+	}
+	switch x.xxx_hidden_PacksOpenedIfTrading.(type) {
+	case *reportTotals_PacksOpened:
+		return ReportTotals_PacksOpened_case
+	default:
+		return ReportTotals_PacksOpenedIfTrading_not_set_case
+	}
+}
+
+const ReportTotals_CopiesIssuedIfTrading_not_set_case case_ReportTotals_CopiesIssuedIfTrading = 0
+const ReportTotals_CopiesIssued_case case_ReportTotals_CopiesIssuedIfTrading = 19
+
+func (x *ReportTotals) WhichCopiesIssuedIfTrading() case_ReportTotals_CopiesIssuedIfTrading {
+	if x == nil {
+		return ReportTotals_CopiesIssuedIfTrading_not_set_case
+	}
+	switch x.xxx_hidden_CopiesIssuedIfTrading.(type) {
+	case *reportTotals_CopiesIssued:
+		return ReportTotals_CopiesIssued_case
+	default:
+		return ReportTotals_CopiesIssuedIfTrading_not_set_case
+	}
+}
+
+const ReportTotals_SwapsIfTrading_not_set_case case_ReportTotals_SwapsIfTrading = 0
+const ReportTotals_Swaps_case case_ReportTotals_SwapsIfTrading = 20
+
+func (x *ReportTotals) WhichSwapsIfTrading() case_ReportTotals_SwapsIfTrading {
+	if x == nil {
+		return ReportTotals_SwapsIfTrading_not_set_case
+	}
+	switch x.xxx_hidden_SwapsIfTrading.(type) {
+	case *reportTotals_Swaps:
+		return ReportTotals_Swaps_case
+	default:
+		return ReportTotals_SwapsIfTrading_not_set_case
+	}
+}
+
+const ReportTotals_GiftsIfTrading_not_set_case case_ReportTotals_GiftsIfTrading = 0
+const ReportTotals_Gifts_case case_ReportTotals_GiftsIfTrading = 21
+
+func (x *ReportTotals) WhichGiftsIfTrading() case_ReportTotals_GiftsIfTrading {
+	if x == nil {
+		return ReportTotals_GiftsIfTrading_not_set_case
+	}
+	switch x.xxx_hidden_GiftsIfTrading.(type) {
+	case *reportTotals_Gifts:
+		return ReportTotals_Gifts_case
+	default:
+		return ReportTotals_GiftsIfTrading_not_set_case
+	}
+}
+
+const ReportTotals_PlaceVisitsIfTrading_not_set_case case_ReportTotals_PlaceVisitsIfTrading = 0
+const ReportTotals_PlaceVisits_case case_ReportTotals_PlaceVisitsIfTrading = 22
+
+func (x *ReportTotals) WhichPlaceVisitsIfTrading() case_ReportTotals_PlaceVisitsIfTrading {
+	if x == nil {
+		return ReportTotals_PlaceVisitsIfTrading_not_set_case
+	}
+	switch x.xxx_hidden_PlaceVisitsIfTrading.(type) {
+	case *reportTotals_PlaceVisits:
+		return ReportTotals_PlaceVisits_case
+	default:
+		return ReportTotals_PlaceVisitsIfTrading_not_set_case
+	}
 }
 
 type ReportTotals_builder struct {
@@ -869,17 +1012,27 @@ type ReportTotals_builder struct {
 	StepGoalsReached uint64
 	// The number of facts that the report covers, from the start of the log.
 	Facts uint64
+	// Fields of oneof xxx_hidden_PacksOpenedIfTrading:
 	// The number of packs opened. This field and the following ones are absent if trading was never turned on.
 	PacksOpened *uint64
+	// -- end of xxx_hidden_PacksOpenedIfTrading
+	// Fields of oneof xxx_hidden_CopiesIssuedIfTrading:
 	// The number of trading pins that packs and places issued.
 	CopiesIssued *uint64
+	// -- end of xxx_hidden_CopiesIssuedIfTrading
+	// Fields of oneof xxx_hidden_SwapsIfTrading:
 	// The number of trades of one pin for another.
 	Swaps *uint64
+	// -- end of xxx_hidden_SwapsIfTrading
+	// Fields of oneof xxx_hidden_GiftsIfTrading:
 	// The number of trading pins that were given away.
 	Gifts *uint64
+	// -- end of xxx_hidden_GiftsIfTrading
+	// Fields of oneof xxx_hidden_PlaceVisitsIfTrading:
 	// The number of wearers who scanned a place's sign, summed over all places. It includes those who came after the last
 	// copy was gone.
 	PlaceVisits *uint64
+	// -- end of xxx_hidden_PlaceVisitsIfTrading
 }
 
 func (b0 ReportTotals_builder) Build() *ReportTotals {
@@ -904,27 +1057,128 @@ func (b0 ReportTotals_builder) Build() *ReportTotals {
 	x.xxx_hidden_StepGoalsReached = b.StepGoalsReached
 	x.xxx_hidden_Facts = b.Facts
 	if b.PacksOpened != nil {
-		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 17, 22)
-		x.xxx_hidden_PacksOpened = *b.PacksOpened
+		x.xxx_hidden_PacksOpenedIfTrading = &reportTotals_PacksOpened{*b.PacksOpened}
 	}
 	if b.CopiesIssued != nil {
-		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 18, 22)
-		x.xxx_hidden_CopiesIssued = *b.CopiesIssued
+		x.xxx_hidden_CopiesIssuedIfTrading = &reportTotals_CopiesIssued{*b.CopiesIssued}
 	}
 	if b.Swaps != nil {
-		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 19, 22)
-		x.xxx_hidden_Swaps = *b.Swaps
+		x.xxx_hidden_SwapsIfTrading = &reportTotals_Swaps{*b.Swaps}
 	}
 	if b.Gifts != nil {
-		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 20, 22)
-		x.xxx_hidden_Gifts = *b.Gifts
+		x.xxx_hidden_GiftsIfTrading = &reportTotals_Gifts{*b.Gifts}
 	}
 	if b.PlaceVisits != nil {
-		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 21, 22)
-		x.xxx_hidden_PlaceVisits = *b.PlaceVisits
+		x.xxx_hidden_PlaceVisitsIfTrading = &reportTotals_PlaceVisits{*b.PlaceVisits}
 	}
 	return m0
 }
+
+type case_ReportTotals_PacksOpenedIfTrading protoreflect.FieldNumber
+
+func (x case_ReportTotals_PacksOpenedIfTrading) String() string {
+	md := file_pinfold_gateway_v1_report_proto_msgTypes[4].Descriptor()
+	if x == 0 {
+		return "not set"
+	}
+	return protoimpl.X.MessageFieldStringOf(md, protoreflect.FieldNumber(x))
+}
+
+type case_ReportTotals_CopiesIssuedIfTrading protoreflect.FieldNumber
+
+func (x case_ReportTotals_CopiesIssuedIfTrading) String() string {
+	md := file_pinfold_gateway_v1_report_proto_msgTypes[4].Descriptor()
+	if x == 0 {
+		return "not set"
+	}
+	return protoimpl.X.MessageFieldStringOf(md, protoreflect.FieldNumber(x))
+}
+
+type case_ReportTotals_SwapsIfTrading protoreflect.FieldNumber
+
+func (x case_ReportTotals_SwapsIfTrading) String() string {
+	md := file_pinfold_gateway_v1_report_proto_msgTypes[4].Descriptor()
+	if x == 0 {
+		return "not set"
+	}
+	return protoimpl.X.MessageFieldStringOf(md, protoreflect.FieldNumber(x))
+}
+
+type case_ReportTotals_GiftsIfTrading protoreflect.FieldNumber
+
+func (x case_ReportTotals_GiftsIfTrading) String() string {
+	md := file_pinfold_gateway_v1_report_proto_msgTypes[4].Descriptor()
+	if x == 0 {
+		return "not set"
+	}
+	return protoimpl.X.MessageFieldStringOf(md, protoreflect.FieldNumber(x))
+}
+
+type case_ReportTotals_PlaceVisitsIfTrading protoreflect.FieldNumber
+
+func (x case_ReportTotals_PlaceVisitsIfTrading) String() string {
+	md := file_pinfold_gateway_v1_report_proto_msgTypes[4].Descriptor()
+	if x == 0 {
+		return "not set"
+	}
+	return protoimpl.X.MessageFieldStringOf(md, protoreflect.FieldNumber(x))
+}
+
+type isReportTotals_PacksOpenedIfTrading interface {
+	isReportTotals_PacksOpenedIfTrading()
+}
+
+type reportTotals_PacksOpened struct {
+	// The number of packs opened. This field and the following ones are absent if trading was never turned on.
+	PacksOpened uint64 `protobuf:"varint,18,opt,name=packs_opened,json=packsOpened,proto3,oneof"`
+}
+
+func (*reportTotals_PacksOpened) isReportTotals_PacksOpenedIfTrading() {}
+
+type isReportTotals_CopiesIssuedIfTrading interface {
+	isReportTotals_CopiesIssuedIfTrading()
+}
+
+type reportTotals_CopiesIssued struct {
+	// The number of trading pins that packs and places issued.
+	CopiesIssued uint64 `protobuf:"varint,19,opt,name=copies_issued,json=copiesIssued,proto3,oneof"`
+}
+
+func (*reportTotals_CopiesIssued) isReportTotals_CopiesIssuedIfTrading() {}
+
+type isReportTotals_SwapsIfTrading interface {
+	isReportTotals_SwapsIfTrading()
+}
+
+type reportTotals_Swaps struct {
+	// The number of trades of one pin for another.
+	Swaps uint64 `protobuf:"varint,20,opt,name=swaps,proto3,oneof"`
+}
+
+func (*reportTotals_Swaps) isReportTotals_SwapsIfTrading() {}
+
+type isReportTotals_GiftsIfTrading interface {
+	isReportTotals_GiftsIfTrading()
+}
+
+type reportTotals_Gifts struct {
+	// The number of trading pins that were given away.
+	Gifts uint64 `protobuf:"varint,21,opt,name=gifts,proto3,oneof"`
+}
+
+func (*reportTotals_Gifts) isReportTotals_GiftsIfTrading() {}
+
+type isReportTotals_PlaceVisitsIfTrading interface {
+	isReportTotals_PlaceVisitsIfTrading()
+}
+
+type reportTotals_PlaceVisits struct {
+	// The number of wearers who scanned a place's sign, summed over all places. It includes those who came after the last
+	// copy was gone.
+	PlaceVisits uint64 `protobuf:"varint,22,opt,name=place_visits,json=placeVisits,proto3,oneof"`
+}
+
+func (*reportTotals_PlaceVisits) isReportTotals_PlaceVisitsIfTrading() {}
 
 var File_pinfold_gateway_v1_report_proto protoreflect.FileDescriptor
 
@@ -944,7 +1198,7 @@ const file_pinfold_gateway_v1_report_proto_rawDesc = "" +
 	"\x05facts\x18\x02 \x01(\x04R\x05facts\";\n" +
 	"\vReportChunk\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
-	"\acontent\x18\x02 \x01(\fR\acontent\"\x89\a\n" +
+	"\acontent\x18\x02 \x01(\fR\acontent\"\xac\a\n" +
 	"\fReportTotals\x12\x18\n" +
 	"\ainvited\x18\x01 \x01(\x04R\ainvited\x120\n" +
 	"\x14joined_by_invitation\x18\x02 \x01(\x04R\x12joinedByInvitation\x12\x16\n" +
@@ -963,17 +1217,17 @@ const file_pinfold_gateway_v1_report_proto_rawDesc = "" +
 	"\x05steps\x18\x0e \x01(\x04R\x05steps\x12\x18\n" +
 	"\awalkers\x18\x0f \x01(\x04R\awalkers\x12,\n" +
 	"\x12step_goals_reached\x18\x10 \x01(\x04R\x10stepGoalsReached\x12\x14\n" +
-	"\x05facts\x18\x11 \x01(\x04R\x05facts\x12&\n" +
-	"\fpacks_opened\x18\x12 \x01(\x04H\x00R\vpacksOpened\x88\x01\x01\x12(\n" +
-	"\rcopies_issued\x18\x13 \x01(\x04H\x01R\fcopiesIssued\x88\x01\x01\x12\x19\n" +
-	"\x05swaps\x18\x14 \x01(\x04H\x02R\x05swaps\x88\x01\x01\x12\x19\n" +
-	"\x05gifts\x18\x15 \x01(\x04H\x03R\x05gifts\x88\x01\x01\x12&\n" +
-	"\fplace_visits\x18\x16 \x01(\x04H\x04R\vplaceVisits\x88\x01\x01B\x0f\n" +
-	"\r_packs_openedB\x10\n" +
-	"\x0e_copies_issuedB\b\n" +
-	"\x06_swapsB\b\n" +
-	"\x06_giftsB\x0f\n" +
-	"\r_place_visits2y\n" +
+	"\x05facts\x18\x11 \x01(\x04R\x05facts\x12#\n" +
+	"\fpacks_opened\x18\x12 \x01(\x04H\x00R\vpacksOpened\x12%\n" +
+	"\rcopies_issued\x18\x13 \x01(\x04H\x01R\fcopiesIssued\x12\x16\n" +
+	"\x05swaps\x18\x14 \x01(\x04H\x02R\x05swaps\x12\x16\n" +
+	"\x05gifts\x18\x15 \x01(\x04H\x03R\x05gifts\x12#\n" +
+	"\fplace_visits\x18\x16 \x01(\x04H\x04R\vplaceVisitsB\x19\n" +
+	"\x17packs_opened_if_tradingB\x1a\n" +
+	"\x18copies_issued_if_tradingB\x12\n" +
+	"\x10swaps_if_tradingB\x12\n" +
+	"\x10gifts_if_tradingB\x19\n" +
+	"\x17place_visits_if_trading2y\n" +
 	"\rReportService\x12h\n" +
 	"\vBuildReport\x12&.pinfold.gateway.v1.BuildReportRequest\x1a'.pinfold.gateway.v1.BuildReportResponse\"\x06\xa2\x94%\x02\a\b0\x01B,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
 
@@ -1008,7 +1262,13 @@ func file_pinfold_gateway_v1_report_proto_init() {
 		(*buildReportResponse_Chunk)(nil),
 		(*buildReportResponse_Totals)(nil),
 	}
-	file_pinfold_gateway_v1_report_proto_msgTypes[4].OneofWrappers = []any{}
+	file_pinfold_gateway_v1_report_proto_msgTypes[4].OneofWrappers = []any{
+		(*reportTotals_PacksOpened)(nil),
+		(*reportTotals_CopiesIssued)(nil),
+		(*reportTotals_Swaps)(nil),
+		(*reportTotals_Gifts)(nil),
+		(*reportTotals_PlaceVisits)(nil),
+	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
