@@ -21,7 +21,7 @@ import (
 type refold struct {
 	core  fold.Core
 	acts  map[fact.Family]bool
-	view  view.Store
+	view  *view.Lazy
 	check func(view.Reader) error // of the state at the end; nil = none
 	out   *findings
 	done  bool         // it was stopped
@@ -47,20 +47,16 @@ const maxFolded = 2048
 // that a log that is wrong all over does not take for ever.
 const maxSearch = 256
 
-// newRefold opens the scratch file of a core in the folder.
-func newRefold(core fold.Core, o Options, check func(view.Reader) error, out *findings) (*refold, error) {
-	store, err := view.OpenLazyScratch(o.Scratch)
-	if err != nil {
-		return nil, err
-	}
+// newRefold returns the refold of a core into an empty store.
+func newRefold(core fold.Core, store *view.Lazy, views []ViewDigest, check func(view.Reader) error, out *findings) *refold {
 	r := &refold{
-		core: core, acts: map[fact.Family]bool{}, view: store, check: check, out: out, views: viewsOf(core.Name(), o.Views),
+		core: core, acts: map[fact.Family]bool{}, view: store, check: check, out: out, views: viewsOf(core.Name(), views),
 		late: map[fact.Derivation]fact.Record{}, early: map[fact.Derivation][sha256.Size]byte{},
 	}
 	for _, f := range core.ActsOn() {
 		r.acts[f] = true
 	}
-	return r, nil
+	return r
 }
 
 // inlet hands out the messages of runs one by one, without those that are out of place.

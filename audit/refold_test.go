@@ -11,10 +11,11 @@ import (
 
 func testRefold(t *testing.T, out *findings) *refold {
 	t.Helper()
-	r, err := newRefold(rewards.Core{}, Options{Scratch: t.TempDir()}, nil, out)
+	store, err := openView(rewards.Core{}, "", t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
+	r := newRefold(rewards.Core{}, store, nil, nil, out)
 	t.Cleanup(func() {
 		if err := r.view.Close(); err != nil {
 			t.Error(err)
@@ -77,7 +78,7 @@ func TestRefoldEarly(t *testing.T) {
 
 // TestUnverifiableBounded reports more halves of unknown pins than are remembered.
 func TestUnverifiableBounded(t *testing.T) {
-	v := &verifier{keys: map[fact.PinID]*fact.PublicKey{}, unverifiable: map[fact.Seq]fact.PinID{}, tap: &refold{core: tap.Core{}}}
+	v := &verifier{keys: map[fact.PinID]*pinKey{}, unverifiable: map[fact.Seq]fact.PinID{}, tap: &refold{core: tap.Core{}}}
 	for i := range maxUnverifiable + 10 {
 		half := fact.HalfReported{Half: fact.Half{Pin: fact.PinID{1}}}
 		if key := v.keyFor(fact.Entry{Seq: fact.Seq(i + 1), Record: fact.Record{Fact: half}}); key != nil {

@@ -29,8 +29,8 @@ type run struct {
 	leaves  []merkle.Hash
 
 	// Of the ordered stage.
-	skip []bool            // out of place: left out of all that follows
-	keys []*fact.PublicKey // of the pin whose signature is to be verified; nil = there is none
+	skip []bool    // out of place: left out of all that follows
+	keys []*pinKey // of the pin whose signature is to be verified; nil = there is none
 
 	signed chan struct{} // closed once this is there:
 	marks  []mark
@@ -49,7 +49,7 @@ func newRun(messages []eventlog.Message) *run {
 	n := len(messages)
 	return &run{
 		messages: messages, decoded: make(chan struct{}), entries: make([]fact.Entry, n), errs: make([]error, n),
-		surplus: make([]int, n), leaves: make([]merkle.Hash, n), skip: make([]bool, n), keys: make([]*fact.PublicKey, n), signed: make(chan struct{}), marks: make([]mark, n),
+		surplus: make([]int, n), leaves: make([]merkle.Hash, n), skip: make([]bool, n), keys: make([]*pinKey, n), signed: make(chan struct{}), marks: make([]mark, n),
 	}
 }
 
@@ -77,12 +77,12 @@ func (c *run) verify(games string, out *findings) {
 		switch f := e.Fact.(type) {
 		case fact.HalfReported:
 			raw = statement.AppendHalf(raw[:0], f.Half)
-			c.marks[i] = verified(*key, raw, f.Signature, mark{pin: f.Half.Pin, counter: f.Half.Counter, peer: f.Half.Peer})
+			c.marks[i] = verified(key, raw, f.Signature, mark{pin: f.Half.Pin, counter: f.Half.Counter, peer: f.Half.Peer})
 		case fact.StepsReported:
 			raw = statement.AppendStepReport(raw[:0], f.Report)
-			c.marks[i] = verified(*key, raw, f.Signature, mark{pin: f.Report.Pin, counter: f.Report.Counter})
+			c.marks[i] = verified(key, raw, f.Signature, mark{pin: f.Report.Pin, counter: f.Report.Counter})
 		case fact.PinPaired:
-			checkProof(games, *key, e.Seq, f, out)
+			checkProof(games, key.key, e.Seq, f, out)
 			continue
 		}
 		if !c.marks[i].ok {
@@ -92,8 +92,8 @@ func (c *run) verify(games string, out *findings) {
 }
 
 // verified returns the mark of the statement, or the zero one if the signature is not the key's.
-func verified(key fact.PublicKey, raw []byte, sig fact.Signature, m mark) mark {
-	if !statement.Verify(key, raw, sig) {
+func verified(key *pinKey, raw []byte, sig fact.Signature, m mark) mark {
+	if !key.verify(raw, sig) {
 		return mark{}
 	}
 	sum := sha256.Sum256(raw)

@@ -116,6 +116,9 @@ type Options struct {
 	// Scratch is the directory for temporary files. If it is empty, [os.TempDir] is used. Choose a directory on disk, because files in a
 	// memory-backed file system add to memory use.
 	Scratch string
+	// LargeBatches speeds up the audit of a long log with up to 1 GB more memory, as a service's rebuild does. It uses less under a memory
+	// limit.
+	LargeBatches bool
 	// Progress, if not nil, is called periodically from a single goroutine with the number of facts checked so far.
 	Progress func(facts uint64)
 }
@@ -146,19 +149,23 @@ type Options struct {
 //
 // Verify uses about 250 MiB of memory, plus 10 MiB per worker, regardless of the length of the log. Each of the following adds a few
 // hundred bytes: a pin, a RulesAdopted fact that does not match o.Rules, and a replayed fact that has not yet been found in the log. The
-// report has at most [MaxFindings] findings. Verify stores the folds' states and the statements' counters in temporary files, which need a
-// few hundred bytes per fact.
+// first 32,768 pins add a few KB each, which speeds up their signatures. The report has at most [MaxFindings] findings. Verify stores the
+// folds' states and the statements' counters in temporary files, which need a few hundred bytes per fact.
 //
 // If the iterator yields an error, the report covers the facts read so far and has an [Unreadable] finding. Verify also returns that error,
 // unless it was caused by invalid data in the log (see [InLog]). If ctx is done, the arguments are invalid or a temporary file fails,
 // Verify returns an error and the zero Report, which has no verdict.
 func Verify(ctx context.Context, games string, messages iter.Seq2[eventlog.Message, error], o Options) (Report, error) {
-	v, err := newVerifier(games, o)
+	v, err := newVerifier(games, o, "")
 	if err != nil {
 		return Report{}, err
 	}
 	defer v.close()
-	readErr, err := v.run(ctx, messages)
+	return v.conclude(v.run(ctx, messages))
+}
+
+// conclude runs the final checks and returns the result of [Verify]. Its arguments are the results of run.
+func (v *verifier) conclude(readErr, err error) (Report, error) {
 	if err == nil {
 		err = v.end(readErr != nil)
 	}
@@ -184,7 +191,9 @@ func InLog(err error) bool {
 type verifier struct {
 	games string
 	Options
-	out findings
+	out     findings
+	viewDir string // see Restoration.Views
+	checked uint64 // facts that have passed the last stage
 
 	tap      *refold
 	folds    []*refold // tap's is the first
@@ -197,18 +206,19 @@ type verifier struct {
 	cosigned     cosigned
 	counts       Report
 	last         fact.Seq
+	newest       eventlog.Message // the fact at last
 	read         uint64
 	lastStored   fact.UnixMilli // the latest at which a fact was stored
 	unpublished  []unpublished
 	dated        bool   // the first rules open or close
 	restored     uint32 // the epoch of the last Restored
-	keys         map[fact.PinID]*fact.PublicKey
+	keys         map[fact.PinID]*pinKey
 	rosterBroken bool                    // a fact of the roster was not decoded: keys may be unknown for no fault of the statements
 	unverifiable map[fact.Seq]fact.PinID // halves of pins that were not registered, until they are refused
 }
 
 // newVerifier opens the scratch files, which close closes.
-func newVerifier(games string, o Options) (*verifier, error) {
+func newVerifier(games string, o Options, viewDir string) (*verifier, error) {
 	if err := eventlog.CheckGames(games); err != nil {
 		return nil, err
 	}
@@ -219,8 +229,8 @@ func newVerifier(games string, o Options) (*verifier, error) {
 		o.Workers = runtime.GOMAXPROCS(0)
 	}
 	v := &verifier{
-		games: games, Options: o, counters: counters{dir: o.Scratch, max: maxHeldUses},
-		keys: map[fact.PinID]*fact.PublicKey{}, unverifiable: map[fact.Seq]fact.PinID{},
+		games: games, Options: o, viewDir: viewDir, counters: counters{dir: o.Scratch, max: maxHeldUses},
+		keys: map[fact.PinID]*pinKey{}, unverifiable: map[fact.Seq]fact.PinID{},
 	}
 	var err error
 	if v.kept, err = newKept(games, o.Checkpoints, &v.out); err != nil {
@@ -255,11 +265,11 @@ func (v *verifier) openFolds() error {
 		if c.core.Derives() == "" && len(viewsOf(c.core.Name(), v.Views)) == 0 {
 			continue
 		}
-		r, err := newRefold(c.core, v.Options, c.check, &v.out)
+		store, err := openView(c.core, v.viewDir, v.Scratch)
 		if err != nil {
 			return err
 		}
-		v.folds = append(v.folds, r)
+		v.folds = append(v.folds, newRefold(c.core, store, v.Views, c.check, &v.out))
 	}
 	return nil
 }
@@ -286,7 +296,12 @@ func (v *verifier) run(parent context.Context, messages iter.Seq2[eventlog.Messa
 	folding := make([]chan *run, len(v.folds))
 	for i, f := range v.folds {
 		folding[i] = make(chan *run, 2)
-		stages.Go(func() error { return f.run(folding[i]) })
+		stages.Go(func() error {
+			if v.LargeBatches {
+				return f.view.Bulk(ctx, func() error { return f.run(folding[i]) })
+			}
+			return f.run(folding[i])
+		})
 	}
 	trading := make(chan *run, 2)
 	stages.Go(func() error { return v.ledger.run(trading) })
@@ -367,15 +382,14 @@ func (v *verifier) order(ctx context.Context, pool *errgroup.Group, from <-chan 
 
 // collect is the last stage.
 func (v *verifier) collect(ctx context.Context, from <-chan *run) error {
-	var facts uint64
 	for c := range from {
 		<-c.signed
 		if err := v.counters.add(c); err != nil {
 			return err
 		}
-		facts += uint64(len(c.messages))
+		v.checked += uint64(len(c.messages))
 		if v.Progress != nil {
-			v.Progress(facts)
+			v.Progress(v.checked)
 		}
 	}
 	return ctx.Err()
@@ -394,7 +408,7 @@ func (v *verifier) enter(c *run, i int) {
 	} else if m.Seq > next {
 		v.out.add(next, Sequence, "sequence "+next.String(), "sequence "+m.Seq.String())
 	}
-	v.last = m.Seq
+	v.last, v.newest = m.Seq, m
 	v.checkBeginning(m.Seq, c.entries[i].Fact)
 	if err := c.errs[i]; err != nil {
 		v.out.add(m.Seq, Undecodable, "a fact of family "+string(m.Family), err.Error())
@@ -483,7 +497,7 @@ func (v *verifier) count(e fact.Entry) {
 func (v *verifier) register(seq fact.Seq, key fact.PublicKey) {
 	id := key.PinID()
 	if _, known := v.keys[id]; !known {
-		v.keys[id] = &key
+		v.keys[id] = newPinKey(key, len(v.keys))
 	}
 	if statement.SmallOrder(key) {
 		v.out.add(seq, WeakKey, "a key that only the pin can sign with", "a small-order key: pin "+id.String())
@@ -531,7 +545,7 @@ func (v *verifier) endRules() {
 const maxUnverifiable = 50_000
 
 // keyFor returns the key with which the fact is to be signed, or nil.
-func (v *verifier) keyFor(e fact.Entry) *fact.PublicKey {
+func (v *verifier) keyFor(e fact.Entry) *pinKey {
 	switch f := e.Fact.(type) {
 	case fact.StepsReported:
 		return v.keys[f.Report.Pin]

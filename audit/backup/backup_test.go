@@ -243,7 +243,7 @@ func TestRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	nc := connect(t)
-	target := Target{NATS: nc, Vault: nc, Keys: t.TempDir(), Replicas: 1, Operator: "desk-1", Logger: quiet, Now: now}
+	target := Target{NATS: nc, Vault: nc, Keys: t.TempDir(), Replicas: 1, Operator: "desk-1", Logger: quiet, Now: now, Views: t.TempDir()}
 	if _, err := good.Restore(t.Context(), target); !errors.Is(err, ErrNoWithdrawals) {
 		t.Errorf("without a list: got %v", err)
 	}
@@ -262,6 +262,9 @@ func TestRefused(t *testing.T) {
 	}
 	if found, err := eventlog.Find(t.Context(), nc, games); err != nil || found.Epoch != 0 {
 		t.Errorf("behind that there is a log: %+v, %v", found, err)
+	}
+	if left, err := os.ReadDir(target.Views); err != nil || len(left) > 0 {
+		t.Errorf("the failed restore left the views %v, %v", left, err)
 	}
 	if _, err := eventlog.Create(t.Context(), nc, games, 1); err != nil {
 		t.Fatal(err)

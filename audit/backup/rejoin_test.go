@@ -37,10 +37,7 @@ func TestUnfriendedWithReturningPin(t *testing.T) {
 				list[0].Pin = p.pins[0]
 				list = append(list, spentDeskCode(t, p.ann))
 			}
-			if _, err := p.rejoin("games", list, quiet); err != nil {
-				t.Fatal(err)
-			}
-			if err := p.withdraw(list); err != nil {
+			if _, err := p.reapply(list); err != nil {
 				t.Fatal(err)
 			}
 			p.pins[0] = key.PinID()
@@ -57,7 +54,7 @@ func TestRejoinBadProof(t *testing.T) {
 	p := newRestoredPair(t)
 	w := spentDeskCode(t, p.ann)
 	w.Wearer, w.Join = fact.WearerID{9}, vault.Join{Key: fact.PublicKey{9}}
-	if n, err := p.rejoin("games", []vault.Withdrawal{w}, quiet); n != 0 || err != nil || len(p.records) != 0 {
+	if n, err := p.reapply([]vault.Withdrawal{w}); n != 0 || err != nil || len(p.records) != 0 {
 		t.Errorf("got %d, %v and the facts %v; want none", n, err, p.records)
 	}
 }

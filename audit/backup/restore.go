@@ -17,10 +17,8 @@ import (
 	"pinfold/internal/platform/retry"
 	"pinfold/internal/proof/merkle"
 	"pinfold/internal/storage/eventlog"
-	"pinfold/internal/storage/view"
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/kinds"
-	"pinfold/services/tap"
 )
 
 // Target specifies where and how [Backup.Restore] restores a backup.
@@ -54,12 +52,17 @@ type Target struct {
 	Rest time.Duration
 	// Scratch is the directory for temporary files. If it is empty, os.TempDir is used.
 	Scratch string
+	// Views, if not empty, is the directory in which a successful restore leaves the views of the tap, rewards and steps services, replacing
+	// any older ones. A service that finds its view there starts without folding the log again.
+	Views string
 	// Logger receives the restore's log messages. It must not be nil.
 	Logger *slog.Logger
 	// Now returns the current time. It must not be nil.
 	Now func() fact.UnixMilli
 	// Step, if not nil, is called with a description of each stage of the restore before that stage starts.
 	Step func(string)
+	// Progress, if not nil, is called repeatedly by each stage that reads the whole log, with the number of facts that it has processed.
+	Progress func(facts uint64)
 	// LogFormat is the storage format of the new log, 2 or 3. It need not match the format of the backed-up log. Zero selects 3 on an
 	// embedded NATS server and 2 otherwise.
 	LogFormat eventlog.Format
@@ -111,7 +114,10 @@ func (b *Backup) Restore(ctx context.Context, t Target) (Result, error) {
 	if r.Step == nil {
 		r.Step = func(string) {}
 	}
-	defer r.close()
+	if r.Progress == nil {
+		r.Progress = func(uint64) {}
+	}
+	defer r.drafts.discard()
 	for _, step := range []struct {
 		name string
 		do   func(context.Context) error
@@ -130,6 +136,9 @@ func (b *Backup) Restore(ctx context.Context, t Target) (Result, error) {
 			return r.result, err
 		}
 	}
+	if err := r.drafts.install(); err != nil {
+		r.Logger.Warn("could not install the restored views: the services will rebuild them", "error", err)
+	}
 	return r.result, nil
 }
 
@@ -140,16 +149,11 @@ type restoring struct {
 	old    eventlog.Found // what a restore before has left of a log
 	vaults []uint32       // and the epochs of its vaults
 	tail   tail
+	drafts draftViews
 	root   merkle.Hash // of the facts that are taken over
 	log    *eventlog.JetStream
 	begun  time.Time
 	result Result
-}
-
-func (r *restoring) close() {
-	if r.tail.state != nil {
-		_ = r.tail.state.Close() // a temporary file
-	}
 }
 
 func (r *restoring) readList(context.Context) (err error) {
@@ -194,11 +198,10 @@ func (r *restoring) survey(ctx context.Context) (err error) {
 
 // audit verifies the log as it will be, before any of it is written.
 func (r *restoring) audit(ctx context.Context) error {
-	state, err := view.OpenScratch(r.Scratch)
-	if err != nil {
+	if err := r.drafts.create(r.Views); err != nil {
 		return err
 	}
-	r.tail = tail{state: state, operator: r.Operator, stored: r.Now()}
+	r.tail = tail{operator: r.Operator, stored: r.Now()}
 	listed, err := r.Listed()
 	if err != nil {
 		return err
@@ -212,9 +215,15 @@ func (r *restoring) audit(ctx context.Context) error {
 			r.Checkpoints = append(r.Checkpoints, c)
 		}
 	}
-	report, err := audit.Verify(ctx, r.Games, r.facts(), audit.Options{
+	report, err := audit.VerifyRestore(ctx, r.Games, r.kept(), audit.Options{
 		Epoch: r.result.Epoch, Kept: r.Last, Unfinished: true, Checkpoints: r.Checkpoints, Scratch: r.Scratch, LegacySteps: r.LegacySteps,
-	})
+		LargeBatches: true,
+		Progress: func(facts uint64) {
+			if facts <= uint64(r.Last) {
+				r.Progress(facts)
+			}
+		},
+	}, audit.Restoration{Views: r.drafts.dir, Continue: r.follow})
 	r.result.Report = report
 	if err != nil {
 		return err
@@ -231,78 +240,38 @@ func (r *restoring) audit(ctx context.Context) error {
 	return nil
 }
 
-// facts returns those of the backup, and then the new ones, which follow from them.
-func (r *restoring) facts() iter.Seq2[eventlog.Message, error] {
+// kept returns the backup's facts, and notes the earlier restores among them.
+func (r *restoring) kept() iter.Seq2[eventlog.Message, error] {
 	return func(yield func(eventlog.Message, error) bool) {
-		var tree merkle.Edge
-		for some, err := range batches(r.Messages()) {
-			if err == nil {
-				err = r.enter(&tree, some)
-			}
-			if err != nil {
-				yield(eventlog.Message{}, err)
-				return
-			}
-			for _, m := range some {
-				if !yield(m, nil) {
-					return
+		for m, err := range r.Messages() {
+			if m.Family == (fact.Restored{}).Family() {
+				e, _ := m.Decode() // the audit reports errors
+				if earlier, ok := e.Fact.(fact.Restored); ok {
+					r.tail.restored = append(r.tail.restored, earlier)
 				}
 			}
-		}
-		r.root = tree.Root()
-		if err := r.follow(); err != nil {
-			yield(eventlog.Message{}, err)
-			return
-		}
-		for _, m := range r.tail.messages {
-			if !yield(m, nil) {
+			if !yield(m, err) {
 				return
 			}
 		}
 	}
 }
 
-// enter folds facts that are taken over. What cannot be decoded the audit reports.
-func (r *restoring) enter(tree *merkle.Edge, messages []eventlog.Message) error {
-	core := tap.Core{}
-	return r.tail.state.Update(func(tx kv.Tx) error {
-		for _, m := range messages {
-			leaf, err := merkle.Leaf(m)
-			if err != nil {
-				return err
-			}
-			tree.Add(leaf)
-			if !slices.Contains(core.ActsOn(), m.Family) {
-				continue
-			}
-			e, err := m.Decode()
-			if err != nil {
-				continue
-			}
-			if before, ok := e.Fact.(fact.Restored); ok {
-				r.tail.restored = append(r.tail.restored, before)
-			}
-			core.Step(tx, e)
-		}
-		return nil
-	})
-}
-
-// follow makes the facts that are new.
-func (r *restoring) follow() error {
-	first := fact.Restored{Epoch: r.result.Epoch, Kept: r.Last, Root: r.root, Operator: r.Operator, WithoutWithdrawals: len(r.Withdrawals) == 0}
-	r.tail.next, r.tail.restored = r.Last+1, append(r.tail.restored, first)
-	if err := r.tail.state.Update(func(tx kv.Tx) error { _, err := r.tail.add(tx, first); return err }); err != nil {
-		return err
+// follow returns the facts that come after the backup's. It implements [audit.Restoration.Continue].
+func (r *restoring) follow(root merkle.Hash, tap kv.Tx) (_ []eventlog.Message, err error) {
+	r.Step("checking the replayed state")
+	first := fact.Restored{Epoch: r.result.Epoch, Kept: r.Last, Root: root, Operator: r.Operator, WithoutWithdrawals: len(r.Withdrawals) == 0}
+	r.root, r.tail.next, r.tail.restored = root, r.Last+1, append(r.tail.restored, first)
+	if _, err := r.tail.add(tap, first); err != nil {
+		return nil, err
 	}
-	var err error
-	if r.result.Rejoined, err = r.tail.rejoin(r.Games, r.list, r.Logger); err != nil {
-		return err
+	if r.result.Rejoined, err = r.tail.rejoin(tap, r.Games, r.list, r.Logger); err != nil {
+		return nil, err
 	}
 	before := len(r.tail.records)
-	err = r.tail.withdraw(r.list)
+	err = r.tail.withdraw(tap, r.list)
 	r.result.Withdrawn = len(r.tail.records) - before
-	return err
+	return r.tail.messages, err
 }
 
 // batches gathers messages.
@@ -363,6 +332,7 @@ func (r *restoring) writeLog(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		r.Progress(uint64(some[len(some)-1].Seq))
 	}
 	if r.log, err = writing.Log(); err != nil {
 		return err
@@ -386,7 +356,9 @@ func (r *restoring) compare(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		tree.Add(leaf)
+		if tree.Add(leaf); m.Seq%eventlog.MaxBatch == 0 || m.Seq == r.Last {
+			r.Progress(uint64(m.Seq))
+		}
 	}
 	if tree.Size() != r.Last || tree.Root() != r.root {
 		return fmt.Errorf("backup: %s contains %d facts with root %v, but the restore wrote %d with root %v", r.log.Name(), tree.Size(), tree.Root(), r.Last, r.root)

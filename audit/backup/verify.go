@@ -97,7 +97,9 @@ func Verify(ctx context.Context, folder, scratch string, keyDirs []string) (v Ve
 	if err != nil {
 		return v, err
 	}
-	options := audit.Options{Epoch: b.Epoch, Kept: b.Kept, Unfinished: true, Checkpoints: checkpoints, Scratch: scratch, LegacySteps: b.LegacySteps}
+	options := audit.Options{
+		Epoch: b.Epoch, Kept: b.Kept, Unfinished: true, Checkpoints: checkpoints, Scratch: scratch, LegacySteps: b.LegacySteps, LargeBatches: true,
+	}
 	if v.Report, err = audit.Verify(ctx, b.Games, b.Messages(), options); err == nil && v.Report.Verdict == audit.Broken {
 		err = &BrokenError{v.Report}
 	}

@@ -8,7 +8,6 @@ import (
 	"pinfold/internal/domain/kv"
 	"pinfold/internal/domain/roster"
 	"pinfold/internal/storage/eventlog"
-	"pinfold/internal/storage/view"
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/invitationstore"
 	"pinfold/services/tap"
@@ -19,7 +18,6 @@ import (
 
 // tail is what a restored log gets behind the facts that it takes over.
 type tail struct {
-	state    view.Store // of the tap service's fold, up to the last message
 	next     fact.Seq
 	stored   fact.UnixMilli
 	operator string
@@ -49,48 +47,43 @@ func (t *tail) add(tx kv.Tx, f fact.Fact) (fact.Seq, error) {
 
 // rejoin adds the wearers who joined by code after the backup, and returns how many there are. It must come before withdraw: a block
 // or a retirement has no effect on a wearer whom the log does not know, and their phone will deliver its taps again.
-func (t *tail) rejoin(games string, list []vault.Withdrawal, logger *slog.Logger) (rejoined int, err error) {
+func (t *tail) rejoin(tx kv.Tx, games string, list []vault.Withdrawal, logger *slog.Logger) (rejoined int, err error) {
 	t.awaited = map[fact.WearerID]bool{}
-	err = t.state.Update(func(tx kv.Tx) error {
-		for _, w := range invitationstore.WithoutAbandonedJoins(list) {
-			pin, _ := roster.PinByID(tx, w.Pin)
-			if w.Kind != vault.CodeSpent || pin.Paired != 0 || pin.Retired != 0 || roster.Erased(tx, w.Wearer) {
-				continue
-			}
-			if w.Join == (vault.Join{}) {
-				t.awaited[w.Code.Wearer()] = true
-				continue
-			}
-			facts, err := w.JoinFacts(games)
-			if err != nil {
-				logger.Warn("skipped a join in the withdrawals list: the phone must redeem its code again", "listed", w.At, "error", err)
-				continue
-			}
-			if pin.Key == w.Join.Key { // already registered
-				facts = facts[1:]
-			}
-			for _, f := range facts {
-				if _, err := t.add(tx, f); err != nil {
-					return err
-				}
-			}
-			rejoined++
+	for _, w := range invitationstore.WithoutAbandonedJoins(list) {
+		pin, _ := roster.PinByID(tx, w.Pin)
+		if w.Kind != vault.CodeSpent || pin.Paired != 0 || pin.Retired != 0 || roster.Erased(tx, w.Wearer) {
+			continue
 		}
-		return nil
-	})
-	return rejoined, err
+		if w.Join == (vault.Join{}) {
+			t.awaited[w.Code.Wearer()] = true
+			continue
+		}
+		facts, err := w.JoinFacts(games)
+		if err != nil {
+			logger.Warn("skipped a join in the withdrawals list: the phone must redeem its code again", "listed", w.At, "error", err)
+			continue
+		}
+		if pin.Key == w.Join.Key { // already registered
+			facts = facts[1:]
+		}
+		for _, f := range facts {
+			if _, err := t.add(tx, f); err != nil {
+				return rejoined, err
+			}
+		}
+		rejoined++
+	}
+	return rejoined, nil
 }
 
 // withdraw appends what of the list has no effect yet, in the order of its times.
-func (t *tail) withdraw(list []vault.Withdrawal) error {
-	return t.state.Update(func(tx kv.Tx) error {
-		for _, w := range list {
-			if err := t.withdrawOne(tx, w); err != nil {
-				return err
-			}
+func (t *tail) withdraw(tx kv.Tx, list []vault.Withdrawal) error {
+	for _, w := range list {
+		if err := t.withdrawOne(tx, w); err != nil {
+			return err
 		}
-		return nil
-	})
+	}
+	return nil
 }
 
 func (t *tail) withdrawOne(tx kv.Tx, w vault.Withdrawal) (err error) {

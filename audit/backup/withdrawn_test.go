@@ -19,6 +19,7 @@ import (
 type restoredPair struct {
 	t *testing.T
 	tail
+	state    view.Store
 	ann, bob fact.WearerID
 	pins     [2]fact.PinID
 }
@@ -27,7 +28,7 @@ type restoredPair struct {
 // first of them.
 func newRestoredPair(t *testing.T, facts ...func(*restoredPair) fact.Fact) *restoredPair {
 	t.Helper()
-	p := &restoredPair{t: t, tail: tail{state: view.NewMemory(), next: 1, stored: 1000, operator: "desk-1"}, ann: fact.WearerID{1}, bob: fact.WearerID{2}}
+	p := &restoredPair{t: t, state: view.NewMemory(), tail: tail{next: 1, stored: 1000, operator: "desk-1"}, ann: fact.WearerID{1}, bob: fact.WearerID{2}}
 	p.fold(fact.RulesAdopted{Rules: rules.Tokyo2020()}, fact.TimePassed{Time: 1000})
 	for i, w := range []fact.WearerID{p.ann, p.bob} {
 		key := fact.PublicKey{byte(i + 1)}
@@ -67,6 +68,17 @@ func (p *restoredPair) half(side int, nonce byte, counter fact.Counter) fact.Hal
 	return fact.HalfReported{Half: fact.Half{
 		Pin: p.pins[side], Peer: p.pins[1-side], Nonce: nonces[side], PeerNonce: nonces[1-side], Counter: counter, Link: 1,
 	}}
+}
+
+// reapply repeats the joins and withdrawals of a list, as a restore does.
+func (p *restoredPair) reapply(list []vault.Withdrawal) (rejoined int, err error) {
+	err = p.state.Update(func(tx kv.Tx) (err error) {
+		if rejoined, err = p.rejoin(tx, "games", list, quiet); err != nil {
+			return err
+		}
+		return p.withdraw(tx, list)
+	})
+	return rejoined, err
 }
 
 func (p *restoredPair) friends() (yes bool) {
@@ -112,7 +124,7 @@ func TestWithdrawn(t *testing.T) {
 				w := &tt.list[i]
 				w.Epoch, w.Wearer, w.Other, w.Pin = max(w.Epoch, 1), p.ann, p.bob, p.pins[0]
 			}
-			if err := p.withdraw(tt.list); err != nil {
+			if _, err := p.reapply(tt.list); err != nil {
 				t.Fatal(err)
 			}
 			var got []string
@@ -143,7 +155,7 @@ func unfriended(p *restoredPair) fact.Fact {
 // TestUnknownPin: a pin that was retired and that the log does not know is counted. It cannot be retired.
 func TestUnknownPin(t *testing.T) {
 	p := newRestoredPair(t)
-	if err := p.withdraw([]vault.Withdrawal{{Kind: vault.PinRetired, Epoch: 1, Pin: fact.PinID{9}, Reason: fact.RetiredLost}}); err != nil || p.unknown != 1 || len(p.records) != 0 {
+	if _, err := p.reapply([]vault.Withdrawal{{Kind: vault.PinRetired, Epoch: 1, Pin: fact.PinID{9}, Reason: fact.RetiredLost}}); err != nil || p.unknown != 1 || len(p.records) != 0 {
 		t.Errorf("got %v, %d unknown, %v", err, p.unknown, p.records)
 	}
 	_ = p.state.View(func(r view.Reader) error {

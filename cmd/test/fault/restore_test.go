@@ -17,6 +17,7 @@ import (
 	"pinfold/client"
 	"pinfold/client/link/linktest"
 	"pinfold/cmd/internal/cli"
+	"pinfold/cmd/internal/cli/auditcmd"
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
@@ -83,6 +84,11 @@ func TestRestoreDrill(t *testing.T) {
 	harness.RunJSON(t, &r, "restore", backups, "--data", data)
 	if r.Epoch != 2 || r.Withdrawn != 2 || r.Lost < 1000 || r.Report.Verdict != audit.Suspect {
 		t.Errorf("the restore says %+v", r)
+	}
+	for _, service := range []string{"tap", "rewards", "steps"} {
+		if at, err := auditcmd.ReadSnapshot(filepath.Join(data, "views", service+".db"), service); err != nil || at.Epoch != 2 || at.Seq != r.Kept {
+			t.Errorf("the restored %s view is at %+v, %v; want sequence %d of epoch 2", service, at, err, r.Kept)
+		}
 	}
 	d.Fixture = start()
 	harness.Await(t, "a half that is accepted again", func() bool { _, halves := d.LogEnd(t); return halves > before-uint64(d.halves) })

@@ -56,14 +56,20 @@ func loadPosition(r kv.Reader, core string) (pos eventlog.Position, err error) {
 // save writes the turn's position and what it changed of the expected facts. Those that came by within the same turn
 // were never written.
 func (t *turn) save(tx kv.Tx) error {
-	v := binary.BigEndian.AppendUint32(nil, t.last.Epoch)
-	v = binary.BigEndian.AppendUint64(v, uint64(t.last.Seq))
-	v = append(v, t.last.Hash[:]...)
-	tx.Put(bucket, positionKey, append(v, t.runner.Core.Name()...))
 	for _, r := range t.runner.queue[:t.popped] {
 		tx.Delete(bucket, queueKey(r.Derivation))
 	}
-	for _, r := range t.added {
+	return Save(tx, t.runner.Core, t.last, t.added)
+}
+
+// Save records that the state in tx reflects the log up to a position, so that a [Runner] can resume there. It queues the derived facts
+// that the log lacks at that position.
+func Save(tx kv.Tx, core Core, at eventlog.Position, outstanding []fact.Record) error {
+	v := binary.BigEndian.AppendUint32(nil, at.Epoch)
+	v = binary.BigEndian.AppendUint64(v, uint64(at.Seq))
+	v = append(v, at.Hash[:]...)
+	tx.Put(bucket, positionKey, append(v, core.Name()...))
+	for _, r := range outstanding {
 		payload, err := eventlog.Encode(r)
 		if err != nil {
 			return err

@@ -45,8 +45,9 @@ type Lazy struct {
 	most      int // maxUnwritten, except in tests
 	bulkBytes func() int64
 	full      chan struct{} // holds a token when the changes are not to wait any longer
-	end       chan struct{} // closed by Close
+	end       chan struct{} // closed by Close or Freeze
 	done      chan struct{} // closed when nothing more is written
+	frozen    bool
 
 	writing sync.Mutex // held by a transaction, and while the changes are handed on
 
@@ -80,10 +81,8 @@ func newLazy(file *Bolt, rest func(time.Duration) time.Duration) *Lazy {
 // Close implements [Store]. It stops the background writer, writes the remaining changes and closes the file. A store from
 // [OpenLazyScratch] discards its remaining changes. Close must be called only once.
 func (l *Lazy) Close() (err error) {
-	close(l.end)
-	<-l.done
-	if !l.file.isScratch() {
-		err = l.write()
+	if !l.frozen {
+		err = l.Freeze()
 	}
 	l.mu.Lock()
 	if l.shared != nil && l.shared.readers == 0 { // otherwise its last reader releases it
@@ -94,7 +93,19 @@ func (l *Lazy) Close() (err error) {
 	return errors.Join(err, l.file.Close())
 }
 
-// run writes changes until Close.
+// Freeze writes the remaining changes and stops the background writer. Later transactions stay in memory, and Close discards them. Freeze
+// must be called at most once, and not concurrently with Close or Bulk.
+func (l *Lazy) Freeze() error {
+	l.frozen = true
+	close(l.end)
+	<-l.done
+	if l.file.isScratch() {
+		return nil
+	}
+	return l.write()
+}
+
+// run writes changes until Close or Freeze.
 func (l *Lazy) run() {
 	defer close(l.done)
 	tick := time.NewTimer(l.rest(0))

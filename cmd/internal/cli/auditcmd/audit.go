@@ -7,9 +7,6 @@ import (
 	"io"
 	"iter"
 	"text/tabwriter"
-	"time"
-
-	"github.com/schollz/progressbar/v3"
 
 	"pinfold/audit"
 	"pinfold/cmd/internal/cli/cmdutil"
@@ -84,7 +81,7 @@ func (c *auditExportCommand) Run(s *cmdutil.Env) error {
 	err = c.Create(func(w io.Writer) error {
 		m := file.Measure(w)
 		err := audit.WriteAll(m, audit.Header{Games: c.Games, Epoch: head.Epoch, First: 1, Kept: head.Kept, CreatedBy: cmdutil.Version()},
-			withProgress(messages, factsBar(s, "exported", head.Last)))
+			withProgress(messages, s.FactsProgress("exported", head.Last)))
 		result.Bytes, result.SHA256 = m.Size(), m.SHA256()
 		return err
 	})
@@ -97,11 +94,8 @@ func (c *auditExportCommand) Run(s *cmdutil.Env) error {
 // barEvery is how many facts pass between two looks at a progress bar.
 const barEvery = 1000
 
-// withProgress passes messages on and reports how many have passed; a nil progress is none.
+// withProgress passes messages on and reports how many have passed.
 func withProgress(messages iter.Seq2[eventlog.Message, error], progress func(done int)) iter.Seq2[eventlog.Message, error] {
-	if progress == nil {
-		return messages
-	}
 	return func(yield func(eventlog.Message, error) bool) {
 		done := 0
 		defer func() { progress(done) }()
@@ -114,17 +108,6 @@ func withProgress(messages iter.Seq2[eventlog.Message, error], progress func(don
 			}
 		}
 	}
-}
-
-// factsBar returns what draws a progress bar, or nil where there is no terminal.
-func factsBar(s *cmdutil.Env, what string, total fact.Seq) func(done int) {
-	if !s.IsTerminal() {
-		return nil
-	}
-	bar := progressbar.NewOptions64(int64(total), progressbar.OptionSetWriter(s.Screen), progressbar.OptionShowCount(),
-		progressbar.OptionSetDescription(what), progressbar.OptionShowIts(), progressbar.OptionSetItsString("facts"),
-		progressbar.OptionThrottle(100*time.Millisecond), progressbar.OptionClearOnFinish())
-	return func(done int) { _ = bar.Set(done) }
 }
 
 func printExported(s *cmdutil.Env, e ExportResult) error {

@@ -341,7 +341,7 @@ func (f sourceFlags) index(s *cmdutil.Env, scratch string) (*indexed, error) {
 		return nil, err
 	}
 	x.close = func() { x.store.Close(); closeLog() } //nolint:errcheck // it is not kept
-	if err := x.enter(withProgress(messages, factsBar(s, "indexed", last))); err != nil {
+	if err := x.enter(withProgress(messages, s.FactsProgress("indexed", last))); err != nil {
 		x.close()
 		return nil, ClassifyError(err)
 	}

@@ -141,9 +141,7 @@ func (f *fetching) receive(ctx context.Context) error {
 func (f *fetching) begin(piece *gatewayv1.ExportResponse) (err error) {
 	h := audit.Header{Games: f.games, Epoch: piece.GetEpoch(), First: 1, Kept: fact.Seq(piece.GetKept()), CreatedBy: cmdutil.Version()}
 	if f.bar == nil {
-		if f.bar = factsBar(f.Env, "exported", fact.Seq(piece.GetEnd())); f.bar == nil {
-			f.bar = func(int) {}
-		}
+		f.bar = f.FactsProgress("exported", fact.Seq(piece.GetEnd()))
 	}
 	if f.w == nil {
 		f.header = h

@@ -70,7 +70,20 @@ func (f sourceFlags) archive() (logSource, error) {
 	}
 	closeFile := func() { file.Close() } //nolint:errcheck // it was only read
 	head := reader.Header()
-	return logSource{games: head.Games, epoch: head.Epoch, kept: head.Kept, messages: rereadable(file, reader), close: closeFile}, nil
+	return logSource{games: head.Games, epoch: head.Epoch, kept: head.Kept, last: lastOf(file), messages: rereadable(file, reader), close: closeFile}, nil
+}
+
+// lastOf returns the number of facts in an archive, or 0 for a pipe or a corrupt file. It leaves the file's offset unchanged.
+func lastOf(file *os.File) fact.Seq {
+	info, err := file.Stat()
+	if err != nil {
+		return 0
+	}
+	archive, err := audit.OpenArchive(file, info.Size())
+	if err != nil {
+		return 0
+	}
+	return archive.Last()
 }
 
 // rereadable goes through the facts of the archive, of which nothing but the header was read, and each time anew.
@@ -111,7 +124,7 @@ func openArchive(path string) (reader *audit.Reader, file *os.File, err error) {
 	return reader, file, nil
 }
 
-// folded returns the messages, with a progress bar where there is a terminal.
+// folded returns the messages, and shows the progress of reading them.
 func (l logSource) folded(s *cmdutil.Env) iter.Seq2[eventlog.Message, error] {
-	return withProgress(l.messages, factsBar(s, "replayed", l.last))
+	return withProgress(l.messages, s.FactsProgress("replayed", l.last))
 }

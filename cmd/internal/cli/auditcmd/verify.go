@@ -52,7 +52,7 @@ type TimedReport struct {
 
 // Run prints the report and returns a *brokenError if the log is broken. A log that is suspect holds.
 func (c *auditVerifyCommand) Run(s *cmdutil.Env) error {
-	options := audit.Options{Workers: int(c.Workers), Unfinished: c.Unfinished || c.File == "", Scratch: c.Scratch}
+	options := audit.Options{Workers: int(c.Workers), Unfinished: c.Unfinished || c.File == "", Scratch: c.Scratch, LargeBatches: true}
 	policy, err := c.policy()
 	if err != nil {
 		return err
@@ -98,9 +98,8 @@ func (c *auditVerifyCommand) Run(s *cmdutil.Env) error {
 		return err
 	}
 	options.Checkpoints, options.Cosigned, options.RequireCosigned = saved.all(), saved.cosigned(policy), policy != nil
-	if progress := factsBar(s, "verified", source.last); progress != nil {
-		options.Progress = func(facts uint64) { progress(int(facts)) }
-	}
+	progress := s.FactsProgress("verified", source.last)
+	options.Progress = func(facts uint64) { progress(int(facts)) }
 	begin := time.Now()
 	report, err := audit.Verify(s.Ctx, source.games, source.messages, options)
 	if s.Ctx.Err() != nil {

@@ -40,6 +40,7 @@ type RestoreCommand struct {
 	Key                auditcmd.KeyFlag     `name:"checkpoint-key" sep:"none" help:"Public key for verifying the checkpoints in --checkpoint. Give the key itself or a file of keys. Repeatable." env:"-" placeholder:"KEY"`
 	Replicas           cmdutil.ReplicaCount `help:"With --nats, the number of NATS servers that store a copy of the restored log." default:"1"`
 	LogBytes           cmdutil.ByteCount    `help:"Maximum size of the restored log, in bytes. Each NATS server reserves this much space. 0 means no limit." default:"0"`
+	Views              string               `help:"With --nats, also write the services' views to this directory. A service whose 'views' directory has a copy of its file starts without rebuilding it. Without --nats, the views go to --data." env:"-" type:"path" placeholder:"DIR"`
 	LogFormat          cmdutil.LogFormat    `help:"Storage format of the restored log: 2 or 3. Any backup can be restored in either format. Format 3 is faster, but older versions of Pinfold cannot read it. The default is 3, or 2 with --nats." placeholder:"2|3"`
 }
 
@@ -60,6 +61,9 @@ func (e *laterEpoch) UnmarshalText(text []byte) error {
 func (c *RestoreCommand) Validate() error {
 	if len(c.Checkpoint) > 0 && len(c.Key) == 0 {
 		return errors.New("--checkpoint requires --checkpoint-key to verify its signatures")
+	}
+	if c.Views != "" && c.NATS == "" {
+		return errors.New("--views requires --nats: omit it, because a restore into --data writes the views there")
 	}
 	return errors.Join(fact.CheckOperator(c.Operator), c.Key.Check(), c.keepFlags.Validate())
 }
@@ -86,15 +90,22 @@ func (c *RestoreCommand) Run(s *cmdutil.Env) error {
 		return err
 	}
 	began := time.Now()
+	var progress func(done int) // of the current stage
 	return c.withVault(s, nc, func(ctx context.Context, own *nats.Conn) error {
 		t := backup.Target{
 			NATS: nc, Vault: own, Keys: c.keys(), Replicas: int(c.Replicas), MaxBytes: eventlog.MaxBytes(c.LogBytes), LogFormat: c.LogFormat.Format(),
 			Withdrawals: c.lists(), Without: c.WithoutWithdrawals, Checkpoints: append(known, signed...),
-			Operator: c.Operator, Epoch: uint32(c.Epoch), Scratch: c.Scratch, Logger: s.Logger, Now: clock,
-			Step: func(what string) { fmt.Fprintf(s.Stderr, "%5.1f s  %s\n", time.Since(began).Seconds(), what) },
+			Operator: c.Operator, Epoch: uint32(c.Epoch), Scratch: c.Scratch, Views: c.Views, Logger: s.Logger, Now: clock,
+			Step: func(what string) {
+				fmt.Fprintf(s.Stderr, "%5.1f s  %s\n", time.Since(began).Seconds(), what)
+				progress = s.FactsProgress("        ", from.Last)
+			},
+			Progress: func(facts uint64) { progress(int(facts)) },
 		}
 		if c.NATS != "" { // in a folder, whoever had the keys has ended: one process at a time has the log
 			t.Rest = backup.Rest
+		} else {
+			t.Views = filepath.Join(c.Data, "views")
 		}
 		done, err := c.restore(ctx, from, t)
 		if broken, ok := errors.AsType[*backup.BrokenError](err); ok {
@@ -278,7 +289,8 @@ Make a new backup soon. Until then, keep this one; if you used --without-withdra
 Next:
 1. Run pinfold certs --renew --epoch %[1]d with the same names as before, to give the services access to the new log. Copy accounts.conf to each
    NATS server and reload it.
-2. Start the services with their previous directories. Add --join for a gateway whose directory is lost. Views are rebuilt automatically.
+2. Start the services with their previous directories. Add --join for a gateway whose directory is lost. A service rebuilds its view
+   unless you copy its file from --views first.
 3. Repeat any pin registrations and pairings that were made after the backup.
 `
 )

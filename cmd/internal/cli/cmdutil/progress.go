@@ -9,6 +9,8 @@ import (
 
 	"github.com/schollz/progressbar/v3"
 	"golang.org/x/term"
+
+	"pinfold/internal/domain/fact"
 )
 
 // IsTerminal reports whether standard error is a terminal.
@@ -42,6 +44,33 @@ func (s *Env) ProgressBar(of string) func(answered, total int) {
 	return func(answered, total int) {
 		once.Do(func() { bar.ChangeMax(total) })
 		_ = bar.Set(answered)
+	}
+}
+
+// FactsProgress returns a function that shows the progress of a pass over the log, and the time left. On a terminal it draws a bar.
+// Otherwise it prints a line every progressInterval. A total of 0 means that the number of facts is unknown.
+func (s *Env) FactsProgress(verb string, total fact.Seq) func(done int) {
+	if !s.IsTerminal() {
+		return progressLines(s.Stderr, verb, int(total))
+	}
+	bar := progressbar.NewOptions64(int64(total), progressbar.OptionSetWriter(s.Screen), progressbar.OptionShowCount(),
+		progressbar.OptionSetDescription(verb), progressbar.OptionShowIts(), progressbar.OptionSetItsString("facts"),
+		progressbar.OptionThrottle(100*time.Millisecond), progressbar.OptionClearOnFinish())
+	return func(done int) { _ = bar.Set(done) }
+}
+
+const progressInterval = 15 * time.Second
+
+func progressLines(out io.Writer, verb string, total int) func(done int) {
+	began := time.Now()
+	printed := began
+	return func(done int) {
+		if done == 0 || done >= total || time.Since(printed) < progressInterval {
+			return
+		}
+		printed = time.Now()
+		left := time.Duration(float64(time.Since(began)) / float64(done) * float64(total-done))
+		fmt.Fprintf(out, "%s %d of %d facts, about %v left\n", verb, done, total, max(left.Round(time.Second), time.Second))
 	}
 }
 
