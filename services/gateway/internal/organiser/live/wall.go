@@ -31,6 +31,7 @@ import (
 	"pinfold/internal/vault/cardstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	stepsv1 "pinfold/proto/pinfold/steps/v1"
+	tapv1 "pinfold/proto/pinfold/tap/v1"
 	"pinfold/services/gateway/internal/core"
 	"pinfold/services/gateway/internal/core/rpcerr"
 	"pinfold/services/gateway/internal/core/watch"
@@ -39,8 +40,6 @@ import (
 const (
 	// frameEvery is how often the wall tells what has changed: often enough for the eye, and cheap where thousands look.
 	frameEvery = 250 * time.Millisecond
-	// wallRests is for how long a wall is kept up to date at which nobody looks: who loads the page again does not wait.
-	wallRests = time.Minute
 	// wholeLasts is for how long who comes is told the wall as it was then, and what has changed since: all who come at once share one, of
 	// which there are some MB of memory for each that somebody still reads.
 	wholeLasts = time.Second
@@ -52,16 +51,14 @@ const (
 	walkEvery, walkAmong = 2 * time.Second, 100
 )
 
-// Handler implements WallService. It reads the log once for all viewers, and only while there are any. It reads from the start of
-// the log, because no view orders friendships by time. All viewers follow one linked list of frames, each at its own position.
+// Handler implements WallService. It reads from the start of the log, because no view orders friendships by time. That takes seconds
+// for a large event, so it follows the log even without viewers. All viewers follow one linked list of frames, each at its own position.
 type Handler struct {
 	gatewayv1.UnimplementedWallServiceServer
 	*core.App
-	asked chan struct{} // holds a token while somebody waits for the wall to be shown
 
 	mu      sync.Mutex
 	viewers int
-	left    time.Time     // when the last one went
 	whole   *whole        // for who comes; nil = there is none
 	coming  bool          // somebody waits for one
 	drawn   chan struct{} // closed when there is one
@@ -87,7 +84,7 @@ type whole struct {
 
 // New returns a Handler. Viewers see nothing until Run is called.
 func New(app *core.App) *Handler {
-	return &Handler{App: app, asked: make(chan struct{}, 1), drawn: make(chan struct{})}
+	return &Handler{App: app, drawn: make(chan struct{})}
 }
 
 // WatchWall implements WallService.
@@ -104,7 +101,6 @@ func (h *Handler) WatchWall(_ *gatewayv1.WatchWallRequest, stream grpc.ServerStr
 		h.mu.Lock()
 		defer h.mu.Unlock()
 		h.viewers--
-		h.left = time.Now()
 	}()
 	from, err := h.await(ctx)
 	if err != nil {
@@ -175,7 +171,6 @@ func (h *Handler) await(ctx context.Context) (*whole, error) {
 		if there != nil {
 			return there, nil
 		}
-		h.ask()
 		select {
 		case <-drawn:
 		case <-h.Hub.Context().Done():
@@ -186,13 +181,6 @@ func (h *Handler) await(ctx context.Context) (*whole, error) {
 	}
 }
 
-func (h *Handler) ask() {
-	select {
-	case h.asked <- struct{}{}:
-	default:
-	}
-}
-
 // count returns how many look.
 func (h *Handler) count() int {
 	h.mu.Lock()
@@ -200,35 +188,31 @@ func (h *Handler) count() int {
 	return h.viewers
 }
 
-// Run keeps the wall up to date whenever it has viewers, until the context ends.
+// Run keeps the wall up to date until the context ends.
 func (h *Handler) Run(ctx context.Context) error {
+	h.awaitStart(ctx)
 	for failures := 0; ; failures++ {
-		select {
-		case <-h.asked:
-		case <-ctx.Done():
-			return nil
-		}
 		err := h.show(ctx)
-		switch {
-		case ctx.Err() != nil:
+		if ctx.Err() != nil {
 			return nil //nolint:nilerr // it was asked to end, which is why it did
-		case errors.Is(err, errNobody):
-			job.Report(ctx, nil)
-			failures = -1
-			continue
-		case eventlog.Noteworthy(failures):
+		}
+		if job.Report(ctx, err); eventlog.Noteworthy(failures) {
 			h.Logger.Warn("updating the wall failed, restarting it", "error", err)
 		}
-		job.Report(ctx, err)
-		h.ask() // for those who wait for it
 		retry.Default.Wait(ctx, failures)
 	}
 }
 
-// errNobody says that nobody has looked for a while.
-var errNobody = errors.New("the wall has no watchers")
+// awaitStart returns when the wall has a viewer or the tap service responds. Until then, reading the log would slow the server's start.
+func (h *Handler) awaitStart(ctx context.Context) {
+	for h.count() == 0 && retry.Sleep(ctx, frameEvery) {
+		if _, err := h.Services.Tap.GetOutcomes(ctx, &tapv1.GetOutcomesRequest{}); err == nil {
+			return
+		}
+	}
+}
 
-// show makes the wall, and shows it as long as somebody looks.
+// show folds the log from its start, and makes frames until an error occurs.
 func (h *Handler) show(ctx context.Context) error {
 	head, err := h.Log.Head(ctx)
 	if err != nil {
@@ -351,7 +335,7 @@ func (s *showing) walk(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// draw makes frames, and ends with errNobody.
+// draw makes frames until the context ends.
 func (s *showing) draw(ctx context.Context) error {
 	ticker := time.NewTicker(frameEvery)
 	defer ticker.Stop()
@@ -362,18 +346,16 @@ func (s *showing) draw(ctx context.Context) error {
 			return ctx.Err()
 		}
 		s.heed()
-		if !s.frame() {
-			return errNobody
-		}
+		s.frame()
 	}
 }
 
-// frame makes one of what has changed, and a whole if somebody waits for it. It reports whether somebody looks, or did so lately.
-func (s *showing) frame() bool {
+// frame makes one of what has changed, and a whole if somebody waits for it.
+func (s *showing) frame() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.at.Seq < s.end { // nobody sees how it comes about
-		return true
+		return
 	}
 	s.wall.Pass(s.Now())
 	announcement := s.announcement()
@@ -396,15 +378,6 @@ func (s *showing) frame() bool {
 		h.drawn = make(chan struct{})
 		h.coming = false
 	}
-	if h.viewers > 0 || time.Since(h.left) < wallRests {
-		return true
-	}
-	h.whole = nil
-	select {
-	case <-h.asked: // by one who has gone
-	default:
-	}
-	return false
 }
 
 // heed brings the wall up to date with the cards. Where what others have withdrawn may not have come here, it shows nobody.
