@@ -55,7 +55,7 @@ func runPin(t *testing.T, board host.Board, folder string) (said string, stop fu
 	return said, stop
 }
 
-// TestCommands: what docs/getting-started.md shows, as a user does it.
+// TestCommands: what firmware/README.md shows, as a user does it.
 func TestCommands(t *testing.T) {
 	eachBoard(t, func(t *testing.T, board host.Board) {
 		g := startGames(t)
@@ -77,7 +77,7 @@ func TestCommands(t *testing.T) {
 
 		mustRun(t, "pin", "press", a) // nobody waits for it
 		samples := filepath.Join(dir, "walk.csv")
-		writeWalk(t, samples, walk(60))
+		writeWalk(t, samples, host.Walk(60))
 		if out := mustRun(t, "pin", "walk", a, samples); !strings.Contains(out, "750 samples") {
 			t.Errorf("pin walk says %q", out)
 		}

@@ -4,7 +4,6 @@ package e2e
 
 import (
 	"errors"
-	"math"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -17,17 +16,6 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	stepsv1 "pinfold/proto/pinfold/steps/v1"
 )
-
-// walk is an even walk of two steps a second, felt at 25 Hz by a pin that hangs askew.
-func walk(steps int) []host.Sample {
-	const rate, perSecond = 25, 2
-	var list []host.Sample
-	for i := range steps * rate / perSecond {
-		mg := 1000 + 250*math.Sin(2*math.Pi*float64(i)*perSecond/rate)
-		list = append(list, host.Sample{Time: uint32(i * 1000 / rate), X: int16(mg * 0.48), Y: int16(mg * -0.6), Z: int16(mg * 0.64)})
-	}
-	return list
-}
 
 // TestSteps: what the accelerometer feels becomes steps of the day at the gateway. How well they are counted is for the
 // unit tests of firmware/core/steps.c.
@@ -45,7 +33,7 @@ func TestSteps(t *testing.T) {
 		if _, err := phone.SetTime(t.Context(), link.TimeOf(yesterday)); err != nil {
 			t.Fatal(err)
 		}
-		p.do(t, host.Accelerometer(walk(steps))...)
+		p.do(t, host.Accelerometer(host.Walk(steps))...)
 		var counted uint32
 		eventually(t, "the pin has counted the walk", func() (bool, string) {
 			info, err := phone.Hello(t.Context())

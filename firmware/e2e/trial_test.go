@@ -97,7 +97,7 @@ func (r *trial) walkYesterday(t *testing.T) {
 	now := time.Now().In(tokyo)
 	noon := time.Date(now.Year(), now.Month(), now.Day()-1, 12, 1, 0, 0, tokyo)
 	r.day = noon.Format(time.DateOnly)
-	samples := walk(60)
+	samples := host.Walk(60)
 	for slot, part := range [][]host.Sample{samples[:len(samples)/2], samples[len(samples)/2:]} {
 		r.setTime(t, phone, noon.Add(time.Duration(slot)*fact.SlotLength))
 		r.do(t, host.Accelerometer(part)...)
