@@ -26,6 +26,9 @@ type DemoCommand struct {
 	Exit  bool   `help:"Exit when the simulation has finished. Without this flag, --trading is on by default."`
 	Admin string `help:"Serve metrics, status, readiness checks and Go profiles over HTTP on this address. Disabled by default."`
 
+	Pins     bool   `help:"Also run two emulated pins, and open a page with their displays and buttons. 'make pins' builds the firmware and runs the demo with this flag."`
+	Firmware string `help:"Native firmware file for --pins. The default is the firmware that you built in the Pinfold repository." type:"path" placeholder:"FILE"`
+
 	servecmd.GatewayFlags
 	crowdFlags
 }
@@ -39,10 +42,25 @@ const firstGuestName, firstCrowdName = 100, 200
 // errDone ends up when the demo is over.
 var errDone = errors.New("the demo is over")
 
-func (c *DemoCommand) Run(s *cmdutil.Env) error {
+// Validate implements kong.Validatable.
+func (c *DemoCommand) Validate() error {
+	if c.Pins && (c.Exit || c.HTTP == "") {
+		return errors.New("--pins needs the demo's pages to stay open: omit --exit, and do not pass an empty --http")
+	}
+	return c.crowdFlags.Validate()
+}
+
+func (c *DemoCommand) Run(s *cmdutil.Env) (err error) {
 	contacts, err := c.contacts()
 	if err != nil {
 		return err
+	}
+	var pins *demoPins
+	if c.Pins { // first, so that missing firmware is reported before the simulation
+		if pins, err = startPins(s.Ctx, c.Firmware); err != nil {
+			return err
+		}
+		defer func() { err = errors.Join(err, pins.stop()) }()
 	}
 	up := servecmd.UpCommand{
 		StoreFlags: servecmd.StoreFlags{Data: c.Data, Games: c.Games}, GatewayFlags: c.GatewayFlags,
@@ -90,7 +108,7 @@ func (c *DemoCommand) Run(s *cmdutil.Env) error {
 		if c.Exit {
 			return errDone
 		}
-		return c.stay(ctx, s, at)
+		return c.stay(ctx, s, at, pins)
 	})
 	if errors.Is(err, errDone) {
 		return nil
@@ -115,8 +133,8 @@ func (c *DemoCommand) prepareCrowd(ctx context.Context, at servecmd.Addresses) e
 }
 
 // stay prints what to try next, and plays the showcase's other attendees until the context ends. The showcase follows the crowd, so
-// the summary counts only the crowd.
-func (c *DemoCommand) stay(ctx context.Context, s *cmdutil.Env, at servecmd.Addresses) error {
+// the summary counts only the crowd. It also serves the emulated pins, unless pins is nil.
+func (c *DemoCommand) stay(ctx context.Context, s *cmdutil.Env, at servecmd.Addresses, pins *demoPins) error {
 	g, err := cmdutil.CAFlag{}.Dial(at.Gateway)
 	if err != nil {
 		return err
@@ -127,9 +145,10 @@ func (c *DemoCommand) stay(ctx context.Context, s *cmdutil.Env, at servecmd.Addr
 			fmt.Fprintf(s.Stderr, "\nThe sample attendees are unavailable: %v\n", err)
 		}
 	}
+	origin, desk := cmp.Or(at.URL, "http://"+at.HTTP), g.Operator(sync.OnceValues(func() (string, error) { return c.boardToken(at) }))
 	var sample *showcase
 	if at.HTTP != "" {
-		sample, err = newShowcase(ctx, g, g.Operator(sync.OnceValues(func() (string, error) { return c.boardToken(at) })))
+		sample, err = newShowcase(ctx, g, desk)
 		report(err)
 	}
 	if sample != nil {
@@ -140,13 +159,17 @@ func (c *DemoCommand) stay(ctx context.Context, s *cmdutil.Env, at servecmd.Addr
 		if err != nil && ctx.Err() == nil {
 			fmt.Fprintf(s.Stderr, "\nThe sample trading pins are unavailable: %v\n", err)
 		}
-		origin := cmp.Or(at.URL, "http://"+at.HTTP)
 		fmt.Fprintf(s.Stderr, showcaseLinks, origin, sample.code, sample.greeterBadge.Link(origin), sample.host.name, showcaseFriends, sample.greeter.name)
 		if sign != "" && err == nil {
 			fmt.Fprintf(s.Stderr, tradingLinks, origin, sample.host.name, sign)
 		}
 	}
 	fmt.Fprintf(s.Stderr, whatNext, at.Gateway, at.Token)
+	group, ctx := errgroup.WithContext(ctx)
+	if pins != nil {
+		pins.origin = origin
+		group.Go(func() error { return pins.serve(ctx, s, g, desk, sample) })
+	}
 	if sample != nil {
 		var others errgroup.Group
 		others.Go(func() error { report(c.addGuests(ctx, g, at)); return nil })
@@ -157,7 +180,7 @@ func (c *DemoCommand) stay(ctx context.Context, s *cmdutil.Env, at servecmd.Addr
 		}
 		report(others.Wait())
 	}
-	return nil
+	return group.Wait()
 }
 
 // whatNext tells a newcomer what to try once the crowd has gone home.

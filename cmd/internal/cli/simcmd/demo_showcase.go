@@ -110,10 +110,11 @@ func newShowcase(ctx context.Context, g *client.Gateway, desk *client.Operator) 
 		return nil, err
 	}
 	s.friends, s.seq = friends, seq
-	if err := s.host.chooseBackground(ctx, seq); err != nil {
+	if err := s.host.chooseBackground(ctx, seq, 0); err != nil {
 		return nil, fmt.Errorf("choose a background: %w", err)
 	}
-	if err := s.host.pairHardware(ctx, hardware); err != nil {
+	prove := func(c client.Challenge) (client.Signed, error) { return hardware.Prove(c, client.Now()), nil }
+	if err := s.host.pairHardware(ctx, hardware.ID(), prove); err != nil {
 		return nil, fmt.Errorf("pair a hardware pin: %w", err)
 	}
 	if _, err := s.host.deliver(ctx, stepReports(hardware, friends, now)...); err != nil {
@@ -191,14 +192,14 @@ func (a attendee) deliver(ctx context.Context, statements ...client.Signed) (seq
 	return seq, err
 }
 
-// chooseBackground puts the attendee's first background on their pin, if the rules have awarded any by this sequence.
-func (a attendee) chooseBackground(ctx context.Context, seq uint64) error {
+// chooseBackground puts the attendee's background with this index on their pin, if the rules have awarded it by this sequence.
+func (a attendee) chooseBackground(ctx context.Context, seq uint64, index int) error {
 	awards, err := a.Awards(ctx, seq)
-	if err != nil || len(awards.GetBackgrounds()) == 0 {
+	if err != nil || len(awards.GetBackgrounds()) <= index {
 		return err
 	}
 	_, err = gatewayv1.NewGatewayServiceClient(a.Session).ChooseBackground(ctx,
-		gatewayv1.ChooseBackgroundRequest_builder{Background: awards.GetBackgrounds()[0].GetBackground(), MinSeq: seq}.Build())
+		gatewayv1.ChooseBackgroundRequest_builder{Background: awards.GetBackgrounds()[index].GetBackground(), MinSeq: seq}.Build())
 	return err
 }
 

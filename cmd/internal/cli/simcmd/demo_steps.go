@@ -26,12 +26,16 @@ func eventTime(ctx context.Context, g *client.Gateway) (time.Time, error) {
 
 // pairHardware adds a hardware pin to the attendee's account. It ends that pin's session, because an older session would make the
 // visitor's phone wait for protected actions.
-func (a attendee) pairHardware(ctx context.Context, pin *client.Pin) error {
-	begun, err := a.BeginAnother(ctx, pin.ID())
+func (a attendee) pairHardware(ctx context.Context, pin client.PinID, prove func(client.Challenge) (client.Signed, error)) error {
+	begun, err := a.BeginAnother(ctx, pin)
 	if err != nil {
 		return err
 	}
-	session, err := a.Open(ctx, begun, pin.Prove(begun.Challenge, client.Now()))
+	proof, err := prove(begun.Challenge)
+	if err != nil {
+		return err
+	}
+	session, err := a.Open(ctx, begun, proof)
 	if err != nil {
 		return err
 	}

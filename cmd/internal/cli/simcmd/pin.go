@@ -105,10 +105,22 @@ const pinTapTimeout = 12 * time.Second
 func (c *pinTapCommand) Run(s *cmdutil.Env) error {
 	ctx, cancel := context.WithTimeout(s.Ctx, pinTapTimeout)
 	defer cancel()
-	air := host.NewAir(host.AirConfig{Loss: c.Loss, Seed: c.Seed})
+	if err := tapPins(ctx, host.AirConfig{Loss: c.Loss, Seed: c.Seed}, host.Folder(c.First), host.Folder(c.Second)); err != nil {
+		return err
+	}
+	if s.Output == "json" {
+		return s.PrintJSON(map[string]bool{"tapped": true})
+	}
+	fmt.Fprintln(s.Stdout, "friends! each pin holds both halves")
+	return nil
+}
+
+// tapPins taps two running pins over a simulated radio.
+func tapPins(ctx context.Context, radio host.AirConfig, first, second host.Folder) error {
+	air := host.NewAir(radio)
 	defer air.Close()
 	var guests [2]host.Guest
-	for i, pin := range []host.Folder{host.Folder(c.First), host.Folder(c.Second)} {
+	for i, pin := range []host.Folder{first, second} {
 		conn, err := pin.Peer(ctx)
 		if err != nil {
 			return err
@@ -118,10 +130,6 @@ func (c *pinTapCommand) Run(s *cmdutil.Env) error {
 	if err := air.Tap(ctx, guests[0], guests[1]); err != nil {
 		return fmt.Errorf("the pins did not tap: %w", err)
 	}
-	if s.Output == "json" {
-		return s.PrintJSON(map[string]bool{"tapped": true})
-	}
-	fmt.Fprintln(s.Stdout, "friends! each pin holds both halves")
 	return nil
 }
 
