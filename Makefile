@@ -352,6 +352,15 @@ chaos: ## Inject faults into a temporary cluster under load and print each outag
 firmware: ## Build the pin as a host process and as a QEMU image
 	$(FIRMWARE) native m4
 
+pins: ## Build the firmware, and open a page with two emulated pins beside the demo (DEMO_FLAGS)
+	@for tool in gcc dpkg-source; do command -v $$tool >/dev/null || \
+		{ echo "make pins: $$tool is missing: on Debian, run sudo apt-get install gcc libc6-dev dpkg-dev" >&2; exit 1; }; done
+	@echo '#include <stdio.h>' | gcc -E - >/dev/null 2>&1 || \
+		{ echo "make pins: the C library's headers are missing: on Debian, run sudo apt-get install libc6-dev" >&2; exit 1; }
+	$(FIRMWARE) native
+	go build -o build/pinfold ./cmd/pinfold
+	build/pinfold demo --pins --people 60 $(DEMO_FLAGS)
+
 firmware-test: firmware-units firmware-fuzz firmware-smoke firmware-e2e ## Run the next four targets
 
 firmware-units: firmware ## Run the unit tests under sanitizers, the power-cut tests, and C against Go
@@ -366,7 +375,10 @@ firmware-smoke: firmware ## Tap two pins under QEMU, and boot the flash of a rel
 
 firmware-e2e: firmware ## Test both boards end to end, with hostile input (HOSTILE) and killed bridges (RUNS)
 	go test -tags firmware -timeout 40m -count 1 ./firmware/e2e -hostile $(HOSTILE) -runs $(RUNS)
-	$(RUN) TestDocuments/getting-started -tags firmware ./docs
+
+firmware-picture: ## Retake docs/pictures/pin.webp from the firmware's display
+	$(FIRMWARE) native
+	$(RUN) TestPinPicture -tags firmware ./firmware/e2e -picture $(CURDIR)/docs/pictures/pin.webp
 
 firmware-size: ## Check the image's size and that its build is reproducible
 	$(FIRMWARE) m4 size reproducible

@@ -36,9 +36,6 @@ import (
 	_ "pinfold/proto/pinfold/gateway/v1" // its calls
 )
 
-// runsPins finds commands that need the firmware built.
-var runsPins = regexp.MustCompile(`(?m)^pinfold (pin|bridge) `)
-
 // ports are those that documents name. A run of one has its own in their place, so that it is alone on the machine.
 var ports = []string{"4222", "7400", "7401", "7402", "7403", "7480", "7490", "7491", "7492", "7493", "8080"}
 
@@ -98,14 +95,11 @@ func here(text string) string {
 	return text
 }
 
-// TestDocuments runs every document. What runs pins needs the firmware built, and the build tag firmware.
+// TestDocuments runs every document.
 func TestDocuments(t *testing.T) {
 	dir := t.TempDir()
 	install := exec.Command("bash", "-c", installCommand)
 	flags := os.Getenv("GOFLAGS") + " -ldflags=-s" // links faster
-	if withFirmware {
-		flags += " -trimpath=false" // like a reader's build, it must know its checkout to find the firmware
-	}
 	install.Dir, install.Env = "..", append(os.Environ(), "GOBIN="+dir, "GOFLAGS="+flags)
 	if out, err := install.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
@@ -121,9 +115,6 @@ func TestDocuments(t *testing.T) {
 			for _, s := range doctest.Steps(t, readText(t, path)) {
 				if needsCheckout(s) {
 					standsInCheckout(t, s)
-					continue
-				}
-				if runsPins.MatchString(s.Block.Text) && !withFirmware {
 					continue
 				}
 				if _, err := shell.Run(s); err != nil {

@@ -1,5 +1,0 @@
-//go:build !firmware
-
-package docs_test
-
-const withFirmware = false
