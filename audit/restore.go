@@ -50,6 +50,7 @@ func VerifyRestore(ctx context.Context, games string, backup iter.Seq2[eventlog.
 	}); !errors.Is(err, discard) {
 		return Report{}, err
 	}
+	v.LargeBatches = false // bulk mode would wait for a frozen view to be written
 	return v.conclude(v.run(ctx, func(yield func(eventlog.Message, error) bool) {
 		for _, m := range appended {
 			if !yield(m, nil) {

@@ -2,6 +2,7 @@ package audit_test
 
 import (
 	"context"
+	"encoding/binary"
 	"log/slog"
 	"path/filepath"
 	"testing"
@@ -22,7 +23,7 @@ func TestRestoredViews(t *testing.T) {
 	w, _ := cleanWorld(t)
 	messages := w.messages()
 	last := fact.Seq(len(messages))
-	for _, kept := range []fact.Seq{2, firstOf(t, messages, fact.Friendship) - 1, firstOf(t, messages, fact.Award) - 1, last} {
+	for _, kept := range []fact.Seq{2, firstOf(t, messages, fact.Friendship) - 1, firstOf(t, messages, fact.Award) - 1, last - 1, last} {
 		dir := t.TempDir()
 		report, err := audit.VerifyRestore(t.Context(), verifyGames, func(yield func(eventlog.Message, error) bool) {
 			for _, m := range messages[:kept] {
@@ -30,13 +31,16 @@ func TestRestoredViews(t *testing.T) {
 					return
 				}
 			}
-		}, audit.Options{Unfinished: true, Scratch: t.TempDir()}, audit.Restoration{
+		}, audit.Options{Unfinished: true, Scratch: t.TempDir(), LargeBatches: true}, audit.Restoration{
 			Views: dir,
 			Continue: func(root merkle.Hash, state kv.Tx) ([]eventlog.Message, error) {
 				if root != rootOf(t, messages[:kept]) {
 					t.Errorf("%d facts: got the root %v", kept, root)
 				}
 				tap.Core{}.Step(state, fact.Entry{Seq: kept + 1, Record: fact.Record{Fact: fact.PinRegistered{Key: fact.PublicKey{9}}}})
+				for i := 0; kept == 2 && i < 150_000; i++ { // more changes than a view holds in memory while it can write
+					state.Put("discarded", binary.BigEndian.AppendUint32(nil, uint32(i)), []byte{1})
+				}
 				return messages[kept:], nil
 			},
 		})

@@ -52,8 +52,8 @@ type Target struct {
 	Rest time.Duration
 	// Scratch is the directory for temporary files. If it is empty, os.TempDir is used.
 	Scratch string
-	// Views, if not empty, is the directory in which a successful restore leaves the views of the tap, rewards and steps services, replacing
-	// any older ones. A service that finds its view there starts without folding the log again.
+	// Views, if not empty, is the directory in which a successful restore leaves the views of the tap, rewards and steps services. A
+	// service that finds its view there starts without folding the log again. Their older views are removed first, even if the audit fails.
 	Views string
 	// Logger receives the restore's log messages. It must not be nil.
 	Logger *slog.Logger
