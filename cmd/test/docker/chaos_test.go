@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -24,6 +25,7 @@ import (
 var (
 	chaosFaults = flag.Int("faults", 40, "faults of TestChaos")
 	chaosSeed   = flag.Uint64("chaos-seed", testseed.Default(), "draws the faults of TestChaos again")
+	chaosOnly   = flag.String("fault", "", "skip the drawn faults whose service and description do not match this regular expression")
 )
 
 // held is how long a fault lasts.
@@ -36,16 +38,14 @@ func TestChaos(t *testing.T) {
 	seed := *chaosSeed
 	t.Logf("-chaos-seed %d", seed)
 	rng := rand.New(rand.NewPCG(seed, 0))
-	root, err := filepath.Abs(filepath.Join("..", "..", ".."))
-	if err != nil {
-		t.Fatal(err)
-	}
-	files := filepath.Join(root, "docker-compose.yml") + ":" + filepath.Join(root, "deploy", "chaos.yml")
-	c := startContainers(t, "pinfold-chaos", "COMPOSE_FILE="+files, "DISKS="+makeDisks(t))
+	c := startContainers(t, "pinfold-chaos", "COMPOSE_FILE=docker-compose.yml:deploy/chaos.yml", "DISKS="+makeDisks(t))
 	l := harness.StartLoad(t, c.world(t))
 
 	table := [][]string{{"who", "what happens to it", "writes rested", "reads of them"}}
 	for _, f := range draw(rng, *chaosFaults) {
+		if !regexp.MustCompile(*chaosOnly).MatchString(f.on + " " + f.name) {
+			continue
+		}
 		v := &target{service: f.on, id: c.container(t, f.on), rng: rng}
 		rested := l.Measure(t, func() {
 			mend := f.strike(t, v)

@@ -166,3 +166,29 @@ func ReadPolling(t *testing.T, l *JetStream) (_ Reader, finish func(error)) {
 		}
 	}
 }
+
+// ReadLagging returns a reader from the start of the log, whose consumer delivers nothing until resume is called.
+func ReadLagging(t *testing.T, l *JetStream) (_ Reader, resume func()) {
+	r, err := newReader(l, placed{mark: mark{identity: identity{msg: 1}}, first: 1}, 1)
+	created := l.createConsumer(t.Context(), 1)
+	if err != nil || created.err != nil {
+		t.Fatal(err, created.err)
+	}
+	t.Cleanup(r.Close)
+	r.asked, r.pending = 1, 0
+	go r.watchLag(t.Context())
+	return r, func() {
+		r.mu.Lock()
+		r.asked = 0
+		r.mu.Unlock()
+		r.attach(created.info)
+	}
+}
+
+// HasCaughtUp reports whether the consumer of a reader from ReadLagging has delivered everything that was polled.
+func HasCaughtUp(reader Reader) bool {
+	r := reader.(*jetstreamReader)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.consumed == r.wantMsg-1
+}

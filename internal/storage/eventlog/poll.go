@@ -83,11 +83,15 @@ func (r *jetstreamReader) pollOnce(ctx context.Context, msg uint64) (found bool,
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if msg != r.wantMsg { // the consumer was faster
+		return true, nil
+	}
 	if r.pending = 0; raw != nil && r.err == nil {
 		r.pending = 1
 		if err := r.add(raw); err != nil {
 			r.end(err)
 		}
+		r.polledTo = r.wantMsg
 	}
 	r.wake()
 	return raw != nil, nil

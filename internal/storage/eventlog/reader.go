@@ -101,6 +101,9 @@ func (l *JetStream) consume(ctx context.Context, start placed, from fact.Seq) (r
 	if r, err = newReader(l, start, from); err != nil {
 		return nil, 0, unreachable(l.js.Conn(), err, "read from sequence %d", from)
 	}
+	if l.Replicas() > 1 {
+		go r.watchLag(context.WithoutCancel(ctx))
+	}
 	if late != nil {
 		go r.poll(context.WithoutCancel(ctx), late)
 		return r, 1, nil
@@ -178,6 +181,7 @@ type jetstreamReader struct {
 	next      string // subject on which the consumer is asked for messages; "" = there is no consumer yet
 	firstMsg  uint64 // stream sequence of the first message
 	polledTo  uint64 // the messages before it have arrived without the consumer
+	consumed  uint64 // stream sequence of the consumer's last delivery
 	ready     []Message
 	buffered  int      // payload bytes in ready
 	start     identity // of the first message, if it was found by a search and has not arrived
@@ -301,7 +305,7 @@ func (r *jetstreamReader) put(msg *nats.Msg) {
 			return
 		}
 	}
-	r.pending = meta.NumPending
+	r.pending, r.consumed = meta.NumPending, raw.Sequence
 	if r.asked, r.budget = r.asked-1, r.budget-msg.Size(); r.budget <= 0 { // the server ends the request without a status
 		r.asked = 0
 	}
