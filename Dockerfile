@@ -37,6 +37,7 @@ ARG OWNER=10001:10001
 COPY --from=binaries /src/build/image/pinfold /usr/local/bin/
 COPY --from=binaries /src/build/image/LICENSES /usr/share/doc/pinfold/
 COPY --from=binaries --chown=${OWNER} /src/build/image/data /data
+COPY --from=binaries --chown=${OWNER} /src/build/image/data /backups
 USER ${OWNER}
 ENV PINFOLD_DATA=/data
 ENTRYPOINT ["pinfold"]

@@ -6,6 +6,8 @@
 #   OWNER     uid:gid that owns those files and runs the containers
 #   BIND      address of this machine on which the gateways listen
 #   GRPC_1, HTTP_1, GRPC_2, HTTP_2    their ports
+#   BACKUPS   directory for backups; the default is a volume
+#   HEALTH_INTERVAL    time between health checks
 #   TAG       tag of the images
 #   GO_IMAGE  image that compiles the programs
 #   NATS      base of the NATS image: nats-server, our own build, or an official image
@@ -28,12 +30,12 @@ x-container: &container
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
   cpus: 2
-  mem_limit: 256m # to try it with some thousand phones: docs/performance.md#sizing, says what the Games take
+  mem_limit: 256m # for a trial; deploy/games.yml has the limits for 20,000 wearers
   pids_limit: 256
   logging: {driver: json-file, options: {max-size: 10m, max-file: "3"}}
 
 x-healthcheck: &healthcheck
-  interval: 5s
+  interval: ${HEALTH_INTERVAL:-5s}
   timeout: 10s
   retries: 3
   start_period: 60s
@@ -113,6 +115,15 @@ x-steps: &steps
   environment: {<<: *environment, PINFOLD_LISTEN: "0.0.0.0:7403"}
   healthcheck: {<<: *healthcheck, test: ["CMD", "pinfold", "status", "--ready", "steps"]}
 
+x-job-nats: &job-nats "--nats=nats://nats-1:4222,nats://nats-2:4222,nats://nats-3:4222" # these commands ignore PINFOLD_NATS
+
+# A job that copies the log.
+x-job: &job
+  <<: *service
+  profiles: [cli]
+  restart: "no"
+  mem_limit: 2g
+
 # No service depends on another's health: NATS servers elect a leader once all three are there, a gateway waits for them and makes
 # the log, and the others wait for that.
 services:
@@ -174,7 +185,7 @@ services:
   turn-cards:
     <<: *service
     command: [vault, turn, --every, 24h]
-    environment:
+    environment: &keeper
       PINFOLD_NATS: nats://nats-1:4222,nats://nats-2:4222,nats://nats-3:4222
       PINFOLD_NATS_KEY: /auditor/nats.nk
       PINFOLD_NATS_CA: /auditor/ca.crt
@@ -203,6 +214,32 @@ services:
       PINFOLD_KEY: /cluster/operator.key
       PINFOLD_PUBLIC_URL:
     volumes: ["${CLUSTER:-./pinfold-cluster}:/cluster"]
+
+  # `docker compose run --rm backup`
+  backup:
+    <<: *job
+    entrypoint: [pinfold, backup, *job-nats, --out=/backups/pinfold, --withdrawals=/gateway-1/withdrawals, --withdrawals=/gateway-2/withdrawals]
+    environment: *keeper
+    volumes:
+      - ${CLUSTER:-./pinfold-cluster}/certs/auditor:/auditor:ro
+      - ${CLUSTER:-./pinfold-cluster}/certs/keeper:/keeper:ro
+      - ${CLUSTER:-./pinfold-cluster}/secrets:/secrets
+      - gateway-1:/gateway-1:ro
+      - gateway-2:/gateway-2:ro
+      - ${BACKUPS:-backups}:/backups
+      - /data
+  # `deploy/cluster restore` runs this job and the steps around it.
+  restore:
+    <<: *job
+    entrypoint: [pinfold, restore, /backups/pinfold, *job-nats, --scratch=/data, --views=/data/views, --replicas=3, "--log-format=${PINFOLD_LOG_FORMAT:-3}"]
+    environment: {<<: *keeper, PINFOLD_NATS_KEY: /restore/nats.nk, PINFOLD_NATS_CA: /restore/ca.crt, PINFOLD_VAULT_KEY: /restore/vault.nk}
+    volumes:
+      - ${CLUSTER:-./pinfold-cluster}/certs/restore:/restore:ro
+      - ${CLUSTER:-./pinfold-cluster}/secrets:/secrets
+      - gateway-1:/gateway-1:ro
+      - gateway-2:/gateway-2:ro
+      - ${BACKUPS:-backups}:/backups
+      - /data
 
   # docker-compose --profile monitoring up -d
   prometheus:
@@ -233,5 +270,6 @@ volumes:
   rewards-2:
   steps-1:
   steps-2:
+  backups:
   prometheus:
   grafana:
