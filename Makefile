@@ -48,6 +48,9 @@ FUZZ_BUDGET ?=
 GUEST_SEEDS ?= 12
 SCAN_ROUNDS ?= 300
 PARTS ?=
+WEARERS ?= 20000
+DAY ?= 0s
+FAULT ?=
 
 CORES := $(shell getconf _NPROCESSORS_ONLN)
 TOOLS := go tool -modfile=tools/go.mod
@@ -341,11 +344,19 @@ compose-test: ## Run Compose alone on a fresh copy of the sources, with a local 
 kubernetes-test: image ## Check the Kubernetes manifests, and run their containers in Docker through one tap
 	go -C deploy/kubernetes test -count 1 -tags docker -timeout 10m .
 
-chaos: ## Inject faults into a temporary cluster under load and print each outage (FAULTS)
+games: image released-image ## Play 17 days through a temporary cluster with an upgrade, failures and a restore (WEARERS, DAY for a day's least duration)
+	$(RUN) TestGames -tags docker -timeout 4h ./cmd/test/docker -wearers $(WEARERS) -day $(DAY) -released $(RELEASED)
+
+released-image: ## Build the last release's images, unless Docker has them
+	set -e; source=$$(mktemp -d); trap 'rm -rf "$$source"' EXIT; \
+		docker image inspect pinfold:$(RELEASED) pinfold-nats:$(RELEASED) >/dev/null 2>&1 || \
+		{ git archive $(RELEASED) | tar -x -C "$$source"; $(MAKE) -C "$$source" image TAG=$(RELEASED); }
+
+chaos: ## Inject faults into a temporary cluster under load and print each outage (FAULTS, FAULT to keep only matching ones)
 	tools/clocks
 	$(MAKE) image TAG=chaos OVERLAY=build/clocks/overlay.json
 	$(MAKE) binaries # with the right clock
-	TAG=chaos $(RUN) TestChaos -tags docker -timeout 90m ./cmd/test/docker -faults $(FAULTS)
+	TAG=chaos $(RUN) TestChaos -tags docker -timeout 90m ./cmd/test/docker -faults $(FAULTS) -fault '$(FAULT)'
 
 ##@ Firmware
 

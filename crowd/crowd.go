@@ -43,6 +43,9 @@ type Config struct {
 	Seed uint64
 	// Times is how many times a phone sends each upload, to simulate repeated deliveries. Zero means once.
 	Times int
+	// Batch is the number of statements that a perfect phone collects before it uploads them. Zero uploads each at once. A phone uploads
+	// what is left when the play ends.
+	Batch int
 	// Speed is the ratio of simulated time to real time. Zero runs the simulation as fast as possible.
 	Speed float64
 	// Cards, if true, gives every person a card with a synthetic name. The name is visible to everyone. It appears on the wall with
@@ -103,6 +106,7 @@ func New(c Config) *Crowd {
 		secret := sha256.Sum256(fmt.Appendf(story, " person %d", i))
 		crowd.phones = append(crowd.phones, &phone{
 			app: client.RestoreApp(appOf(secret)), pin: client.RestorePin(secret, 0), name: firstName + i, habits: h, times: c.Times, failed: c.Failed,
+			batch: c.Batch,
 		})
 	}
 	for _, e := range c.Contacts.Encounters {

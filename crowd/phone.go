@@ -20,6 +20,7 @@ type phone struct {
 	name    int             // the number of the person's [Name]
 	session *client.Session // once it was let in
 	times   int             // that it delivers each upload; 0 = once
+	batch   int             // as in Config
 	habits
 
 	mu     sync.Mutex
@@ -41,7 +42,7 @@ func (p *phone) put(statements []client.Signed) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.outbox = append(p.outbox, statements...)
-	if p.busy || len(p.outbox) == 0 || p.real && p.rng.Float64() >= comesOnline {
+	if p.busy || len(p.outbox) == 0 || !p.real && len(p.outbox) < p.batch || p.real && p.rng.Float64() >= comesOnline {
 		return false
 	}
 	p.busy = true

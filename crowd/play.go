@@ -36,6 +36,7 @@ type report struct {
 // game is one run of play.
 type game struct {
 	crowd  *Crowd
+	part   Contacts
 	online chan *phone // phones with something to deliver; each is in it at most once
 	room   *semaphore.Weighted
 	limit  int64 // of room
@@ -49,8 +50,9 @@ type game struct {
 // play lets all encounters and walks happen, and returns when every statement that comes to a gateway has its answer.
 // Pins approach each other and count in the order of time, so that their counters are the same each time; from then on
 // taps and uploads go on beside each other.
-func (c *Crowd) play(ctx context.Context, m *market) (report, error) {
-	g := &game{crowd: c, online: make(chan *phone, len(c.phones)), limit: maxOnTheWay, seen: map[[8]byte]bool{}, market: m}
+func (c *Crowd) play(ctx context.Context, part Contacts, m *market) (report, error) {
+	g := &game{crowd: c, part: part, online: make(chan *phone, len(c.phones)), limit: maxOnTheWay, seen: map[[8]byte]bool{}, market: m}
+	g.limit += int64(c.config.Batch * len(c.phones))
 	if c.config.Phones == RealPhones {
 		g.limit = int64(c.statements) + 1 // they keep what they have not delivered to themselves
 	}
@@ -87,9 +89,9 @@ type meeting struct {
 
 // live goes through the days of the crowd.
 func (g *game) live(ctx context.Context, meetings chan<- meeting) error {
-	walks := g.crowd.config.Contacts.Walks
-	pace := newPace(g.crowd.config)
-	for _, e := range g.crowd.config.Contacts.Encounters {
+	walks := g.part.Walks
+	pace := newPace(g.crowd.config.Speed, g.part)
+	for _, e := range g.part.Encounters {
 		n := slices.IndexFunc(walks, func(w Walk) bool { return w.Begin > e.Begin })
 		if n < 0 {
 			n = len(walks)
@@ -219,10 +221,10 @@ type pace struct {
 	began time.Time
 }
 
-func newPace(c Config) pace {
-	p := pace{speed: c.Speed, began: time.Now()}
-	if len(c.Contacts.Encounters) > 0 {
-		p.first = c.Contacts.Encounters[0].Begin
+func newPace(speed float64, c Contacts) pace {
+	p := pace{speed: speed, began: time.Now()}
+	if len(c.Encounters) > 0 {
+		p.first = c.Encounters[0].Begin
 	}
 	return p
 }

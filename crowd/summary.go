@@ -64,6 +64,20 @@ type Medals struct {
 // Phones retry after transient errors. Play returns the results once the services have processed all statements and the facts derived from
 // them.
 func (c *Crowd) Play(ctx context.Context) (Summary, error) {
+	return c.playPart(ctx, c.config.Contacts, 0)
+}
+
+// PlayDay is like [Crowd.Play], but plays only the encounters and walks of one day, counting from 0. Call it for each day in order. Only
+// day 0 sets the cards.
+func (c *Crowd) PlayDay(ctx context.Context, day int) (Summary, error) {
+	onOtherDay := func(begin time.Duration) bool { return int(begin/(24*time.Hour)) != day }
+	part := c.config.Contacts
+	part.Encounters = slices.DeleteFunc(slices.Clone(part.Encounters), func(e Encounter) bool { return onOtherDay(e.Begin) })
+	part.Walks = slices.DeleteFunc(slices.Clone(part.Walks), func(w Walk) bool { return onOtherDay(w.Begin) })
+	return c.playPart(ctx, part, day)
+}
+
+func (c *Crowd) playPart(ctx context.Context, part Contacts, day int) (Summary, error) {
 	if len(c.phones) == 0 {
 		return Summary{SelfContacts: c.config.Contacts.SelfContacts}, nil // and nobody could ask what came of it
 	}
@@ -75,10 +89,12 @@ func (c *Crowd) Play(ctx context.Context) (Summary, error) {
 	began := time.Now()
 	var done report
 	both, meanwhile := errgroup.WithContext(ctx)
-	both.Go(func() error { return c.setCards(meanwhile) })
-	market := newMarket(c)
+	if day == 0 {
+		both.Go(func() error { return c.setCards(meanwhile) })
+	}
+	market := newMarket(c, len(part.Encounters), day)
 	both.Go(func() error { return market.run(meanwhile) })
-	both.Go(func() (err error) { defer close(market.due); done, err = c.play(meanwhile, market); return err })
+	both.Go(func() (err error) { defer close(market.due); done, err = c.play(meanwhile, part, market); return err })
 	if err := both.Wait(); err != nil {
 		return Summary{}, err
 	}
@@ -86,7 +102,7 @@ func (c *Crowd) Play(ctx context.Context) (Summary, error) {
 	if err != nil {
 		return Summary{}, err
 	}
-	s.People, s.Taps, s.NotAdmitted = c.config.Contacts.People, len(c.config.Contacts.Encounters), done.refused
+	s.People, s.Taps, s.NotAdmitted = c.config.Contacts.People, len(part.Encounters), done.refused
 	s.SelfContacts, s.Trading = c.config.Contacts.SelfContacts, market.done
 	s.Seconds = time.Since(began).Seconds()
 	s.HalvesPerSecond = float64(done.halves) / s.Seconds

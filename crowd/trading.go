@@ -60,10 +60,10 @@ type market struct {
 	done    Trading
 }
 
-func newMarket(c *Crowd) *market {
+func newMarket(c *Crowd, taps, day int) *market {
 	return &market{
-		crowd: c, shares: *cmp.Or(c.config.Shares, &Shares{Packs: 0.2, Trades: 0.1}), rng: rand.New(rand.NewPCG(c.config.Seed, marketStream)),
-		due: make(chan *deal, len(c.config.Contacts.Encounters)), waiting: map[client.Signature]*deal{},
+		crowd: c, shares: *cmp.Or(c.config.Shares, &Shares{Packs: 0.2, Trades: 0.1}), rng: rand.New(rand.NewPCG(c.config.Seed, marketStream+uint64(day))),
+		due: make(chan *deal, taps), waiting: map[client.Signature]*deal{},
 	}
 }
 

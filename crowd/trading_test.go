@@ -10,7 +10,7 @@ import (
 func TestPlannedShares(t *testing.T) {
 	const taps = 10_000
 	plan := func(c Config, b *phone) (packs, trades float64, choices uint32) {
-		m := newMarket(&Crowd{config: c})
+		m := newMarket(&Crowd{config: c}, taps, 0)
 		for range taps {
 			d := m.plan(&phone{}, b)
 			if d == nil {

@@ -328,3 +328,26 @@ func TestCommands(t *testing.T) {
 		}
 	}
 }
+
+// TestRehearsedLimits checks that the manifests have the memory limits with which "make games" runs.
+func TestRehearsedLimits(t *testing.T) {
+	text, err := os.ReadFile("../games.yml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var rehearsal struct {
+		Services map[string]struct {
+			Limit string `json:"mem_limit"`
+		}
+	}
+	if err := sigsyaml.Unmarshal(text, &rehearsal); err != nil || len(rehearsal.Services) == 0 {
+		t.Fatalf("got %v, %v", rehearsal, err)
+	}
+	running := pods(t, objects(t))
+	for replica, service := range rehearsal.Services {
+		name, _, _ := strings.Cut(replica, "-")
+		if got := running[name].Spec.Containers[0].Resources.Limits.Memory().String(); got != strings.ToUpper(service.Limit)+"i" {
+			t.Errorf("%s has the memory limit %s, but %s has %s in games.yml", name, got, replica, service.Limit)
+		}
+	}
+}

@@ -53,7 +53,7 @@ spec:
           startupProbe: {httpGet: {path: /livez, port: metrics}, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 150}
           readinessProbe: {httpGet: {path: /readyz, port: metrics}, periodSeconds: 5, timeoutSeconds: 5}
           livenessProbe: {httpGet: {path: /livez, port: metrics}, timeoutSeconds: 5, failureThreshold: 6}
-          resources: {requests: {cpu: 250m, memory: 256Mi}, limits: {memory: 512Mi}}
+          resources: {requests: {cpu: 250m, memory: 1Gi}, limits: {memory: 2Gi}} # including the page cache for its view
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           volumeMounts:
             - {name: cluster, mountPath: /certs, subPath: certs/tap, readOnly: true}

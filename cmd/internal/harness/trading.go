@@ -24,6 +24,9 @@ type Ledger struct {
 	owners map[fact.Copy]fact.WearerID
 }
 
+// offersPerEpoch is what each restore adds to the ids of offers, which are otherwise their sequences.
+const offersPerEpoch = 1 << 40
+
 type packID struct {
 	wearer fact.WearerID
 	pack   uint32
@@ -50,7 +53,7 @@ func NewLedger(t testing.TB, c *crowd.Config) *Ledger {
 	c.Traded = func(o *rewardsv1.TradeOffer) {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		f := fact.CopiesTraded{Offer: fact.Seq(o.GetId()), Given: eventlog.CopyFromProto(o.GetCopy()), Returned: eventlog.CopyFromProto(o.GetReturned())}
+		f := fact.CopiesTraded{Offer: fact.Seq(o.GetId() % offersPerEpoch), Given: eventlog.CopyFromProto(o.GetCopy()), Returned: eventlog.CopyFromProto(o.GetReturned())}
 		f.From, _ = fact.ParseWearerID(o.GetSender()) // an invalid id owns no copy
 		f.To, _ = fact.ParseWearerID(o.GetRecipient())
 		l.trades[f.Offer] = f

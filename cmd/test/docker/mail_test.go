@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"pinfold/client"
 	"pinfold/cmd/internal/harness"
 	"pinfold/internal/organiser/mailer/smtptest"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
@@ -24,15 +25,21 @@ var mailEnvironment = []string{
 	"PINFOLD_SMTP_USER=" + smtpUser, "PINFOLD_SMTP_PASSWORD=" + smtpPassword, "PINFOLD_SMTP_CA=/certs/ca.crt",
 }
 
-// checkMail mails an invitation to an SMTP server on the cluster's network, over TLS with a certificate from the cluster's CA.
-func (c *containers) checkMail(t *testing.T) {
-	server := c.startSMTP(t)
+// organiser returns a client with the organiser permission.
+func (c *containers) organiser(t *testing.T) *client.Operator {
+	t.Helper()
 	token := docker(t, "run", "--rm", "--network", "none", "--user", "0:0", "--volume", c.folder+":/cluster:ro", image(),
 		"admin", "token", "--role", "register", "--organiser", "--name", "organiser", "--key", "/cluster/operator.key", "--output", "json")
 	var issued struct{ Token string }
 	check(t, json.Unmarshal([]byte(token[strings.Index(token, "{"):]), &issued))
 	gateways, _ := c.dial(t)
-	organiser := gateways.Operator(func() (string, error) { return issued.Token, nil })
+	return gateways.Operator(func() (string, error) { return issued.Token, nil })
+}
+
+// checkMail mails an invitation to an SMTP server on the cluster's network, over TLS with a certificate from the cluster's CA.
+func (c *containers) checkMail(t *testing.T) {
+	server := c.startSMTP(t)
+	organiser := c.organiser(t)
 
 	guest, err := organiser.AddGuest(t.Context(), gatewayv1.Attendee_builder{Name: "Ana Silva", Email: "ana@example.org"}.Build())
 	check(t, err)
