@@ -67,6 +67,25 @@ var (
 // gamesCPU is the CPU use of a group of processes in the steady window. Two busy cores are 200%.
 func gamesCPU(group string) figure { return gamesFigure("CPU, "+group, percent, nothing) }
 
+// gamesMemoryOf is the memory of the largest process in a group, at the end of the steady window.
+func gamesMemoryOf(group string) figure {
+	if group == "gateways" {
+		return gamesMemory
+	}
+	return gamesFigure("memory, "+group, mebibytes, nothing)
+}
+
+// groupOf returns the group of a process: "gateways", "NATS" or the name of a service.
+func groupOf(process string) string {
+	switch {
+	case strings.HasPrefix(process, "gateway"):
+		return "gateways"
+	case strings.HasPrefix(process, "nats"):
+		return "NATS"
+	}
+	return process
+}
+
 // onOneServer returns the same Games day figure as measured on one `pinfold up`.
 func (f figure) onOneServer() figure {
 	rename := strings.NewReplacer("Games day:", "Games day, one server:", "games:", "games-up:", " of the larger gateway", "", "gateways", "server").Replace
@@ -259,12 +278,13 @@ func (g *gamesDay) measureSteady(ctx context.Context, to profiles) error {
 		g.found[gamesCPU(group)] = 100 * (after[group] - before[group]).Seconds() / elapsed
 	}
 	g.found[gamesRequests] = float64(g.countErrors("in the steady window").requests) / elapsed
-	for i := range g.gateways {
-		memory, err := g.processes[gatewayName(i)].memory()
+	for name, p := range g.processes {
+		memory, err := p.memory()
 		if err != nil {
 			return err
 		}
-		g.found[gamesMemory] = max(g.found[gamesMemory], memory)
+		largest := gamesMemoryOf(groupOf(name))
+		g.found[largest] = max(g.found[largest], memory)
 	}
 	return profiled()
 }
@@ -287,12 +307,7 @@ func (g *gamesDay) worked() (map[string]time.Duration, error) {
 	own, err := self().worked()
 	groups := map[string]time.Duration{"load generator": own}
 	for name, p := range g.processes {
-		group := "services"
-		if strings.HasPrefix(name, "gateway") {
-			group = "gateways"
-		} else if strings.HasPrefix(name, "nats") {
-			group = "NATS"
-		}
+		group := groupOf(name)
 		worked, failed := p.worked()
 		groups[group], err = groups[group]+worked, errors.Join(err, failed)
 	}
