@@ -11,9 +11,9 @@ import (
 	"testing"
 )
 
-// TestReadmeLength counts words as wc -w does, including the diagram and the tables.
+// TestReadmeLength counts words as wc -w does, including the table.
 func TestReadmeLength(t *testing.T) {
-	const limit = 900
+	const limit = 600
 	if words := len(strings.Fields(readText(t, "../README.md"))); words > limit {
 		t.Errorf("README.md has %d words, want at most %d: move details to docs/", words, limit)
 	}

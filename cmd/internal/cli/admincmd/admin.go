@@ -12,7 +12,7 @@ type Command struct {
 	StaffLink adminStaffLinkCommand `cmd:"" group:"Secrets and operator tokens:" help:"Create a one-time link that signs an organiser's browser in to the board, with every role, until it is revoked. The link can be used for 7 days."`
 	DeskLink  adminDeskLinkCommand  `cmd:"" group:"Secrets and operator tokens:" help:"Create a link that signs a help desk in to the board, with the roles 'support' and 'register'."`
 	Deny      adminDenyCommand      `cmd:"" group:"Secrets and operator tokens:" help:"Revoke a help desk or an operator token, and void the unused codes that it issued. If the server is running, also list the codes that were used."`
-	Invite    adminInviteCommand    `cmd:"" group:"Pins and wearers:" help:"Invite the attendees of a list, and write their links and printable slips to a directory. Importing again adds only newcomers. Requires the 'register' role."`
+	Invite    adminInviteCommand    `cmd:"" group:"Pins and wearers:" help:"Invite the attendees of a list, and write their links and printable slips to a directory. Importing again adds newcomers and corrects details. Requires the 'register' role."`
 	Send      adminSendCommand      `cmd:"" group:"Pins and wearers:" help:"Email the invitations of an import directory through your SMTP server. Running it again mails only those who have not had their link. Requires the 'register' role."`
 	Badges    adminBadgesCommand    `cmd:"" group:"Pins and wearers:" help:"Write printable name badges and buttons for everyone who is invited, and badges.csv for NFC tags. Running it again keeps every link. Requires the 'register' and 'support' roles."`
 	Reissue   adminReissueCommand   `cmd:"" group:"Pins and wearers:" help:"Print a new link for an invitation. If the attendee has already joined, the link recovers their account. Requires the 'support' role."`
@@ -25,7 +25,7 @@ type Command struct {
 	Erase        adminEraseCommand        `cmd:"" group:"Pins and wearers:" help:"Erase a wearer's account at their request. Use this command if the wearer cannot erase the account in an app. Requires the 'direct' role."`
 	Revoke       adminRevokeCommand       `cmd:"" group:"Pins and wearers:" help:"Permanently revoke a friendship, an award, an invitation or a badge. Invitations and badges require the 'support' role, and the others the 'direct' role."`
 	Hide         adminHideCommand         `cmd:"" group:"Moderation:" help:"Remove a wearer's name from the wall, the leaderboards and every other public place. Friends still see the card. Requires the 'support' role."`
-	Suspend      adminSuspendCommand      `cmd:"" group:"Moderation:" help:"Hide a wearer, also from friends, and stop them from making new friends. They can still export and erase their data. Requires the 'support' role."`
+	Suspend      adminSuspendCommand      `cmd:"" group:"Moderation:" help:"Hide a wearer, also from friends, and stop them from making new friends and trading. They can still export and erase their data. Requires the 'support' role."`
 	Lift         adminLiftCommand         `cmd:"" group:"Moderation:" help:"Undo 'admin hide' or 'admin suspend'. Requires the 'support' role."`
 	Restrictions adminRestrictionsCommand `cmd:"" group:"Moderation:" help:"List the hidden and suspended accounts. Requires the 'support' role."`
 	Complaints   adminComplaintsCommand   `cmd:"" group:"Moderation:" help:"List the complaints that attendees filed about each other, oldest first, or close one. Requires the 'support' role."`
