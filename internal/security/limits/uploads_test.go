@@ -28,6 +28,8 @@ var uploads = map[string]string{
 	"route POST /invitations/badge":  "TestBadgeImage",
 	"route POST /unsubscribe":        unread,
 	"route POST /debug/pprof/symbol": unread, // by our code; only this machine can call it
+	"route POST /tap":                unread, // the page of the emulated pins
+	"route POST /pins":               unread,
 
 	"body services/gateway/internal/organiser/files": "TestExpandingBodies",
 	"body internal/serve":                            "TestStreamedRequestsAreLimited",
