@@ -86,7 +86,7 @@ func TestRestoreDrill(t *testing.T) {
 		t.Errorf("the restore says %+v", r)
 	}
 	for _, service := range []string{"tap", "rewards", "steps"} {
-		if at, err := auditcmd.ReadSnapshot(filepath.Join(data, "views", service+".db"), service); err != nil || at.Epoch != 2 || at.Seq != r.Kept {
+		if at, err := auditcmd.ReadSnapshot(filepath.Join(data, "views", service+".db"), service); err != nil || at.Epoch != 2 || uint64(at.Seq) != r.Kept {
 			t.Errorf("the restored %s view is at %+v, %v; want sequence %d of epoch 2", service, at, err, r.Kept)
 		}
 	}
