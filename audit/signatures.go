@@ -7,6 +7,7 @@ import (
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/statement"
 	"pinfold/internal/proof/merkle"
+	"pinfold/internal/proof/sigcheck"
 	"pinfold/internal/storage/eventlog"
 )
 
@@ -36,7 +37,7 @@ type run struct {
 	marks  []mark
 }
 
-// mark says of a statement whose signature was verified what tells it from others. The zero one stands for all else.
+// mark says of a statement whose signature was verified what tells it from others. Any other mark is not ok.
 type mark struct {
 	pin     fact.PinID
 	counter fact.Counter
@@ -68,37 +69,34 @@ func (c *run) decode() {
 // verify verifies the signatures of all statements whose key is known.
 func (c *run) verify(games string, out *findings) {
 	defer close(c.signed)
-	raw := make([]byte, 0, statement.MaxSize)
+	raw, queued := make([]byte, 0, statement.MaxSize), make([]int, 0, len(c.keys))
+	var queue sigcheck.Queue
 	for i, key := range c.keys {
 		if key == nil {
 			continue
 		}
-		e := c.entries[i]
-		switch f := e.Fact.(type) {
+		var signature fact.Signature
+		switch f := c.entries[i].Fact.(type) {
 		case fact.HalfReported:
-			raw = statement.AppendHalf(raw[:0], f.Half)
-			c.marks[i] = verified(key, raw, f.Signature, mark{pin: f.Half.Pin, counter: f.Half.Counter, peer: f.Half.Peer})
+			raw, signature = statement.AppendHalf(raw[:0], f.Half), f.Signature
+			c.marks[i] = mark{pin: f.Half.Pin, counter: f.Half.Counter, peer: f.Half.Peer}
 		case fact.StepsReported:
-			raw = statement.AppendStepReport(raw[:0], f.Report)
-			c.marks[i] = verified(key, raw, f.Signature, mark{pin: f.Report.Pin, counter: f.Report.Counter})
+			raw, signature = statement.AppendStepReport(raw[:0], f.Report), f.Signature
+			c.marks[i] = mark{pin: f.Report.Pin, counter: f.Report.Counter}
 		case fact.PinPaired:
-			checkProof(games, key.key, e.Seq, f, out)
+			checkProof(games, key.key, c.entries[i].Seq, f, out)
 			continue
 		}
-		if !c.marks[i].ok {
+		sum := sha256.Sum256(raw)
+		c.marks[i].hash, queued = [16]byte(sum[:16]), append(queued, i)
+		queue.Add(key.prepared(), raw, signature)
+	}
+	for n, valid := range queue.Verify() {
+		e := c.entries[queued[n]]
+		if c.marks[queued[n]].ok = valid; !valid {
 			out.add(e.Seq, BadSignature, "the pin's valid signature on its statement", "an invalid signature: "+describeStatement(e.Fact))
 		}
 	}
-}
-
-// verified returns the mark of the statement, or the zero one if the signature is not the key's.
-func verified(key *pinKey, raw []byte, sig fact.Signature, m mark) mark {
-	if !key.verify(raw, sig) {
-		return mark{}
-	}
-	sum := sha256.Sum256(raw)
-	m.hash, m.ok = [16]byte(sum[:16]), true
-	return m
 }
 
 func checkProof(games string, key fact.PublicKey, seq fact.Seq, f fact.PinPaired, out *findings) {

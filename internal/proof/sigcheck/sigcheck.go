@@ -6,11 +6,12 @@
 package sigcheck
 
 import (
-	"bytes"
 	"crypto/sha512"
+	"slices"
 	"sync"
 
 	"filippo.io/edwards25519"
+	"filippo.io/edwards25519/field"
 )
 
 const (
@@ -63,7 +64,7 @@ type Key struct {
 	negated comb // of -A; empty if the key is not a curve point
 }
 
-// NewKey prepares a public key. That costs about as much as one call of [Key.Verify].
+// NewKey prepares a public key. That costs a little more than verifying one signature.
 func NewKey(encoded [32]byte) *Key {
 	k := &Key{encoded: encoded}
 	if a, err := new(edwards25519.Point).SetBytes(encoded[:]); err == nil {
@@ -72,20 +73,52 @@ func NewKey(encoded [32]byte) *Key {
 	return k
 }
 
-// Verify reports whether signature is the key's signature of message.
-func (k *Key) Verify(message []byte, signature [64]byte) bool {
-	r, s := signature[:32], signature[32:]
-	if _, err := new(edwards25519.Scalar).SetCanonicalBytes(s); err != nil || k.negated.sums == nil {
-		return false
+// A Queue holds signatures whose verification lacks only the last step, a field inversion. They share one inversion (Montgomery's trick),
+// but each gets its own verdict. The zero value is an empty queue.
+type Queue struct{ waiting []waiting }
+
+type waiting struct {
+	x, y, z    field.Element // of [S]B - [k]A
+	before     field.Element // the product of all earlier z
+	r          [32]byte
+	wellFormed bool
+}
+
+// Add begins to verify the key's signature of a message.
+func (q *Queue) Add(k *Key, message []byte, signature [64]byte) {
+	r, s, sum := signature[:32], signature[32:], edwards25519.NewIdentityPoint()
+	_, err := new(edwards25519.Scalar).SetCanonicalBytes(s)
+	wellFormed := err == nil && k.negated.sums != nil
+	if wellFormed {
+		var buffer [256]byte
+		digest := sha512.Sum512(append(append(append(buffer[:0], r...), k.encoded[:]...), message...))
+		reduced, _ := new(edwards25519.Scalar).SetUniformBytes(digest[:]) // fails only for another length
+		challenge, b := reduced.Bytes(), base()
+		for column := k.negated.spacing - 1; column >= 0; column-- {
+			sum.Double(sum)
+			k.negated.addColumn(sum, challenge, column)
+			b.addColumn(sum, s, column)
+		}
 	}
-	var buffer [256]byte
-	digest := sha512.Sum512(append(append(append(buffer[:0], r...), k.encoded[:]...), message...))
-	reduced, _ := new(edwards25519.Scalar).SetUniformBytes(digest[:]) // fails only for another length
-	challenge, b, sum := reduced.Bytes(), base(), edwards25519.NewIdentityPoint()
-	for column := k.negated.spacing - 1; column >= 0; column-- {
-		sum.Double(sum)
-		k.negated.addColumn(sum, challenge, column)
-		b.addColumn(sum, s, column)
+	x, y, z, _ := sum.ExtendedCoordinates() // z is never 0
+	q.waiting = append(q.waiting, waiting{x: *x, y: *y, z: *z, r: [32]byte(r), wellFormed: wellFormed})
+}
+
+// Verify reports whether each signature is valid, in the order in which they were added. It empties the queue.
+func (q *Queue) Verify() []bool {
+	product := new(field.Element).One()
+	for i := range q.waiting {
+		q.waiting[i].before = *product
+		product.Multiply(product, &q.waiting[i].z)
 	}
-	return bytes.Equal(sum.Bytes(), r)
+	valid, inverse := make([]bool, len(q.waiting)), product.Invert(product)
+	for i, w := range slices.Backward(q.waiting) {
+		zInverse := w.before.Multiply(&w.before, inverse)
+		inverse.Multiply(inverse, &w.z)
+		encoded := [32]byte(w.y.Multiply(&w.y, zInverse).Bytes())
+		encoded[31] |= byte(w.x.Multiply(&w.x, zInverse).IsNegative() << 7)
+		valid[i] = w.wellFormed && encoded == w.r
+	}
+	q.waiting = q.waiting[:0]
+	return valid
 }

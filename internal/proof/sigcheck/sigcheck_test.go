@@ -15,12 +15,23 @@ import (
 	"pinfold/internal/testkit/testseed"
 )
 
-// compare fails unless sigcheck agrees with crypto/ed25519, and returns their verdict.
+var (
+	other          = ed25519.NewKeyFromSeed(make([]byte, 32))
+	otherKey       = sigcheck.NewKey([32]byte(other[32:]))
+	otherSignature = [64]byte(ed25519.Sign(other, nil))
+)
+
+// compare fails unless sigcheck agrees with crypto/ed25519, and returns their verdict. It queues the signature between a valid one and a
+// malformed one, whose verdicts must not change.
 func compare(t *testing.T, key, message, signature []byte) bool {
 	t.Helper()
 	want := ed25519.Verify(key, message, signature)
-	if got := sigcheck.NewKey([32]byte(key)).Verify(message, [64]byte(signature)); got != want {
-		t.Fatalf("key %x, message %x, signature %x: got %v, want %v", key, message, signature, got, want)
+	var q sigcheck.Queue
+	q.Add(otherKey, nil, otherSignature)
+	q.Add(sigcheck.NewKey([32]byte(key)), message, [64]byte(signature))
+	q.Add(otherKey, nil, [64]byte{0: 1, 63: 0xff}) // R is the identity, and S is too large
+	if got := q.Verify(); !slices.Equal(got, []bool{true, want, false}) || len(q.Verify()) != 0 {
+		t.Fatalf("key %x, message %x, signature %x: got %v, want %v in the middle", key, message, signature, got, want)
 	}
 	return want
 }
@@ -120,8 +131,7 @@ func TestDisputedSignatures(t *testing.T) {
 }
 
 func FuzzVerify(f *testing.F) {
-	private := ed25519.NewKeyFromSeed(make([]byte, 32))
-	f.Add(slices.Concat([]byte(private[32:]), ed25519.Sign(private, []byte("tap")), []byte("tap")))
+	f.Add(slices.Concat([]byte(other[32:]), ed25519.Sign(other, []byte("tap")), []byte("tap")))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		if len(b) >= 96 {
 			compare(t, b[:32], b[96:], b[32:96])
@@ -130,16 +140,17 @@ func FuzzVerify(f *testing.F) {
 }
 
 func BenchmarkVerify(b *testing.B) {
-	private, message := ed25519.NewKeyFromSeed(make([]byte, 32)), make([]byte, 64)
-	signature, key := ed25519.Sign(private, message), sigcheck.NewKey([32]byte(private[32:]))
 	b.Run("sigcheck", func(b *testing.B) {
-		for b.Loop() {
-			key.Verify(message, [64]byte(signature))
+		var q sigcheck.Queue
+		for i := 1; b.Loop(); i++ {
+			if q.Add(otherKey, nil, otherSignature); i%1000 == 0 {
+				q.Verify()
+			}
 		}
 	})
 	b.Run("stdlib", func(b *testing.B) {
 		for b.Loop() {
-			ed25519.Verify(ed25519.PublicKey(private[32:]), message, signature)
+			ed25519.Verify(ed25519.PublicKey(other[32:]), nil, otherSignature[:])
 		}
 	})
 }
