@@ -76,7 +76,7 @@ spec:
           readinessProbe: {httpGet: {path: "/readyz?for=reads", port: metrics}, periodSeconds: 5, timeoutSeconds: 5}
           livenessProbe: {httpGet: {path: /livez, port: metrics}, timeoutSeconds: 5, failureThreshold: 6}
           # All phones may come to one of them, while the other one is away: each watch takes 43 kB.
-          resources: {requests: {cpu: 250m, memory: 1Gi}, limits: {memory: 2Gi}}
+          resources: {requests: {cpu: 750m, memory: 1536Mi}, limits: {memory: 2Gi}}
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           volumeMounts:
             - {name: cluster, mountPath: /certs, subPath: certs/gateway, readOnly: true}

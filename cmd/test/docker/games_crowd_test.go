@@ -16,7 +16,7 @@ import (
 	stepsv1 "pinfold/proto/pinfold/steps/v1"
 )
 
-// The average wearer's day, as in docs/performance.md. Half of the taps are with someone new.
+// The average wearer's day, as in docs/benchmarks.md. Half of the taps are with someone new.
 const (
 	gamesDays         = 17
 	tapsPerDay        = 10
