@@ -56,7 +56,7 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
           livenessProbe: {tcpSocket: {port: client}, failureThreshold: 6}
-          resources: {requests: {cpu: 500m, memory: 384Mi}, limits: {memory: 512Mi}}
+          resources: {requests: {cpu: 500m, memory: 512Mi}, limits: {memory: 512Mi}}
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           volumeMounts:
             - {name: cluster, mountPath: /etc/nats, subPathExpr: certs/nats/$(POD).nats, readOnly: true}
