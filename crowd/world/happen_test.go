@@ -72,6 +72,7 @@ func (w *world) write(facts ...fact.Fact) {
 func (w *world) happen() {
 	if w.rng.IntN(8) == 0 {
 		w.trade()
+		synctest.Wait() // or the readers would race with the next event
 	}
 	p := w.anyone()
 	switch n := w.rng.IntN(100); {

@@ -164,6 +164,7 @@ func (l *port) reach(ctx context.Context, as error, format string, args ...any) 
 		select {
 		case <-time.After(silence):
 		case <-ctx.Done():
+		case <-l.process.ctx.Done(): // a read barrier's request has its own context
 		}
 	}
 	if err != nil {
