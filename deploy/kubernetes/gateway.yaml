@@ -75,7 +75,7 @@ spec:
           # Plain /readyz fails while NATS is down or full, which would also take the pages and reads offline.
           readinessProbe: {httpGet: {path: "/readyz?for=reads", port: metrics}, periodSeconds: 5, timeoutSeconds: 5}
           livenessProbe: {httpGet: {path: /livez, port: metrics}, timeoutSeconds: 5, failureThreshold: 6}
-          # All phones may come to one of them, while the other one is away: each watch takes 43 kB.
+          # The request covers half of 10,000 apps. If the other gateway fails, this one serves them all. See docs/performance.md.
           resources: {requests: {cpu: 750m, memory: 1536Mi}, limits: {memory: 2Gi}}
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           volumeMounts:
