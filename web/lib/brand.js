@@ -27,6 +27,8 @@ let loading;
 export let brandRefreshed = Promise.resolve(false);
 /** Whether showBrand has replaced the gateway's look. */
 let replaced = false;
+/** The numbers of the latest request, and of the one whose response is in use. */
+let requested = 0, applied = 0;
 
 /** Resolves to the look as JSON, or to "" after an HTTP error. @param {string} query "?current" bypasses the offline copy */
 export const fetchBrand = query => fetch(`/web/brand.json${query}`, { signal: AbortSignal.timeout(timeoutMs) }).then(r => r.ok ? r.text() : "");
@@ -34,8 +36,10 @@ export const fetchBrand = query => fetch(`/web/brand.json${query}`, { signal: Ab
 /** Returns whether it succeeded. A failure leaves the look as it is. @param {string} query */
 async function load(query) {
 	try {
-		const text = embedded || await fetchBrand(query);
+		const turn = ++requested, text = embedded || await fetchBrand(query);
 		if (!text || replaced) return false;
+		if (turn < applied) return true;
+		applied = turn;
 		if (text === json) return true;
 		brand = JSON.parse(text);
 		// The worker's offline copy is out of date too.

@@ -41,6 +41,76 @@ func (o officer) servesBrand(condition string) {
 	o.until(`fetch("/web/brand.json").then(r => r.json()).then(b => ` + condition + `)`)
 }
 
+// delays runs the steps while the responses to the page's requests for a URL suffix are delayed. They arrive afterwards.
+func (o officer) delays(suffix string, steps func()) {
+	o.Helper()
+	evaluate[bool](o.window, fmt.Sprintf(`(real => {
+		const { promise, resolve } = Promise.withResolvers();
+		window.delayed = { count: 0, noMore: () => !!(window.fetch = real), release: resolve };
+		window.fetch = async (url, options) => {
+			const response = await real(url, options);
+			if (!url.endsWith(%q)) return response;
+			const body = await response.blob();
+			delayed.count++;
+			return promise.then(() => new Response(body, response));
+		};
+		return true;
+	})(fetch)`, suffix))
+	steps()
+	evaluate[bool](o.window, `(delayed.release(), delayed.noMore())`)
+}
+
+// TestBoardLogoSlowNetwork has an organiser carry on while her last change is still being saved.
+func TestBoardLogoSlowNetwork(t *testing.T) {
+	t.Parallel()
+	const currentBrand = "/web/brand.json?current"
+	o := startInvitedEvent(t).organiser("olga")
+	o.opens("Look and teams")
+	o.reads("Start with your logo")
+
+	t.Log("She chooses another logo. That is no conflict with her own save")
+	o.choosesFile("#logo", "logo.svg", sailLogo)
+	o.delays("/GetBranding", func() {
+		o.clicks("Save logo")
+		o.servesBrand(`b.logo`)
+		o.choosesFile("#logo", "wide.svg", wordLogo)
+	})
+	o.until(labelled("The logo contains") + `?.checked`)
+
+	t.Log("She changes the checkbox while the logo is saved")
+	togglesLate := func(saved string) {
+		o.servesBrand(saved)
+		o.until(`delayed.count`)
+		o.click(labelled("The logo contains"))
+	}
+	o.delays(currentBrand, func() {
+		o.clicks("Save logo")
+		togglesLate(`b.logoHasName`)
+	})
+	o.servesBrand(`!b.logoHasName`)
+	o.hides("Save logo")
+
+	t.Log("She changes it twice")
+	o.delays(currentBrand, func() {
+		o.click(labelled("The logo contains"))
+		togglesLate(`b.logoHasName`)
+	})
+	o.servesBrand(`!b.logoHasName`)
+
+	t.Log("A late response does not bring the old look back")
+	o.until(`import("/web/lib/brand.js").then(module => window.lib = module)`)
+	o.until(`lib.refreshBrand()`)
+	o.delays(currentBrand, func() {
+		evaluate[bool](o.window, `(window.late = lib.refreshBrand(), true)`)
+		o.until(`delayed.count && delayed.noMore()`)
+		o.click(labelled("The logo contains"))
+		o.until(`lib.refreshBrand().then(() => lib.brand.logoHasName)`)
+	})
+	if !evaluate[bool](o.window, `late.then(() => !!lib.brand.logoHasName)`) {
+		t.Error("the page shows the look from before the change")
+	}
+}
+
 func TestBoardLook(t *testing.T) {
 	t.Parallel()
 	branding := t.TempDir()

@@ -65,7 +65,8 @@ func poll[T any](v visitor, expression string) T {
 			return got
 		}
 		if time.Now().After(deadline) || v.ctx.Err() != nil {
-			v.Fatalf("%.1000s: %v; the page says:\n%s", expression, err, evaluate[string](v.window, `document.body?.innerText ?? ""`))
+			// The expression comes last, because a truncated log keeps the end.
+			v.Fatalf("the page says:\n%s\n\nwaiting for %.1000s: %v", evaluate[string](v.window, `document.body?.innerText ?? ""`), expression, err)
 		}
 	}
 }

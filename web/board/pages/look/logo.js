@@ -15,8 +15,16 @@ export function logoCard(look) {
 	let saving = false;
 	const picture = pictureControl(look, "logo", () => words.theLogo, () => look.turnTo("join"), {
 		chosen: converted => void (box.checked = !!converted.logoHasName),
-		saving: async () => saveLogoHasName(board, box.checked),
+		saving: saveBox,
 	});
+
+	/** Saves the checkbox and reloads the branding, and repeats that if the checkbox has changed meanwhile. */
+	async function saveBox() {
+		for (let sent; sent !== box.checked;) {
+			await saveLogoHasName(board, sent = box.checked);
+			await reload(board);
+		}
+	}
 
 	box.addEventListener("change", async () => {
 		look.turnTo("join");
@@ -24,12 +32,12 @@ export function logoCard(look) {
 		if (saving) return;
 		saving = true;
 		try {
-			for (let sent; sent !== box.checked;) await saveLogoHasName(board, sent = box.checked);
+			await saveBox();
 			announce(shared.saved);
 		} catch (error) {
 			hasName.setError(explain(error, "logo"));
+			await reload(board);
 		}
-		await reload(board);
 		saving = false;
 		look.render();
 	});

@@ -29,7 +29,7 @@ export const explainFully = (error, name) => [explain(error, name), ...error ins
  * @param {() => string} label what the image is, within a sentence
  * @param {() => void} reveal turns the preview to the image
  * @param {{ chosen: (converted: import("../../../lib/messages.js").SaveBrandingResponse) => void, saving: () => Promise<void> }} [also] for a
- *   setting that is saved with the image
+ *   setting that is saved with the image. Its `saving` also reloads the branding
  */
 export function pictureControl(look, name, label, reveal, also) {
 	const { board, unsaved } = look, item = () => itemIn(board.store.get(branding), name);
@@ -40,22 +40,24 @@ export function pictureControl(look, name, label, reveal, also) {
 	/** The chosen file, and the version that it is to replace. @type {{ file: Blob, version: string } | undefined} */
 	let chosen;
 	let turn = 0;
+	/** The latest save. A file that is chosen meanwhile waits for it, so that it replaces the new version. */
+	let saving = Promise.resolve();
 
-	const choose = fileButton("", { id: name, accept: imageTypes }, ([picked]) => attempt(words.converting, async () => {
+	const choose = fileButton("", { id: name, accept: imageTypes }, ([picked]) => saving.then(() => convert(picked)));
+	const convert = (/** @type {File} */ picked) => attempt(words.converting, async () => {
 		const mine = ++turn, { version } = item(), file = await uploadable(picked), converted = await send(board, { item: name, dryRun: true }, file);
 		if (mine !== turn) return;
 		chosen = { file, version };
 		unsaved.set(name, `data:image/${name === "logo" ? "png" : "jpeg"};base64,${converted.image}`);
 		also?.chosen(converted);
 		reveal();
-	}));
-	const saveChosen = () => attempt(words.saving, async () => {
+	});
+	const saveChosen = () => saving = attempt(words.saving, async () => {
 		const sent = chosen;
 		if (!sent) return;
 		try {
 			await send(board, { item: name, version: sent.version }, sent.file);
-			await also?.saving();
-			await reload(board);
+			await (also ? also.saving() : reload(board));
 		} catch (error) {
 			await reload(board);
 			if (isStale(error)) sent.version = item().version; // the next press replaces theirs
