@@ -19,6 +19,9 @@ const (
 func (p *Pin) qemuFlags(firmware string) []string {
 	args := []string{
 		"-M", "mps2-an386", "-display", "none", "-monitor", "none", "-nodefaults", "-kernel", firmware,
+		// The clock counts instructions while the firmware computes, and real time while it sleeps. A busy host would otherwise make
+		// signing look so slow that taps time out.
+		"-icount", "shift=0,sleep=on",
 		"-device", fmt.Sprintf("loader,file=%s,addr=%#x,force-raw=on", p.path(flashFile), flashAddress),
 		"-device", fmt.Sprintf("loader,file=%s,addr=%#x,force-raw=on", p.path(seedFile), seedAddress),
 		"-qmp", "unix:" + p.path(monitorSocket) + ",server=on,wait=off",
