@@ -28,7 +28,14 @@ modelTest("requests", async () => {
 	equal(await answer(connect), true);
 	equal(await answer(connect, { pin: "ff".repeat(8) }), true); // from their other phone
 	equal(await answer(connect, { formerFriend: true }), false);
-	equal(await answer(async p => { await connect(p); await b.taps.dismiss(p); }), false);
+	equal(await answer(async p => { await connect(p); await b.taps.dismiss(a.taps.state.sent[0]); }), false);
+	equal(await answer(async p => {
+		await connect(p);
+		const [expired] = a.taps.state.sent;
+		advance(48 * hour);
+		await connect(p);
+		await b.taps.dismiss(expired); // a late removal of the expired request must not undo Send again
+	}), true);
 	equal(await answer(async p => { await connect(p); a.store.set({ account: { blocked: [p] } }); }), false);
 	equal(await answer(async p => { await connect(p); advance(47 * hour); }), true);
 	equal(await answer(async p => { await connect(p); advance(48 * hour); }), false);

@@ -195,9 +195,13 @@ export class Taps {
 		return this.#update(state => close(state, [request]));
 	}
 
-	/** Removes sent requests from the list, which ends their consent. The other people can still accept them. @param {...Sent} requests */
+	/**
+	 * Removes sent requests from the list, which ends their consent. The other people can still accept them.
+	 * A request that has been sent again since then stays.
+	 * @param {...Sent} requests
+	 */
 	dismiss(...requests) {
-		return this.#update(state => { state.sent = state.sent.filter(sent => !requests.some(({ nonce }) => nonce === sent.nonce)); });
+		return this.#update(state => { state.sent = state.sent.filter(sent => !requests.some(({ nonce, sentMs }) => nonce === sent.nonce && sentMs === sent.sentMs)); });
 	}
 
 	/** Blocks the other person of a request, which needs the network. @param {Received | Sent | Scan} request a scan must have a wearer */
