@@ -36,7 +36,7 @@ export const withoutMarks = text => text.replace(/[\u2068\u2069]/g, "");
 /** The value of a placeholder that `withNode` replaces. */
 export const slot = "\ufffc";
 
-/** Returns the parts of a text, with a node in place of `slot`. @param {string} text @param {Node} node */
+/** Returns the parts of a text, with a node in place of `slot`. @template T @param {string} text @param {T} node */
 export function withNode(text, node) {
 	const [before, after] = text.split(slot);
 	return [before, node, after];

@@ -1,0 +1,86 @@
+/** Makes a press act on what the screen showed. A control is consequential if it has a subject: the person, pin or values that it affects. */
+
+/** How long a consequential control ignores presses after it has appeared, moved or changed its subject. */
+const settleMs = 500;
+/** A smaller movement cannot put another control under the finger. */
+const minMovePixels = 8;
+/** How long a finger on a control can postpone redraws. */
+const maxHoldMs = 500;
+const consequential = "[data-subject]";
+
+/** The controls that ignore presses now. One that has only moved still accepts keys. @type {WeakMap<Element, { timer: number, onlyMoved: boolean }>} */
+const settling = new WeakMap();
+/** The press in progress. `disturbed` has the controls that were settling at some time during it. @type {{ aimedAt?: Element, disturbed: Set<Element> } | undefined} */
+let press;
+/** @type {{ timer: number, done: PromiseWithResolvers<void> } | undefined} */
+let hold;
+
+/** Resolves when the press on a control ends. It is undefined if there is none. */
+export const pressEnded = () => hold?.done.promise;
+
+/** @param {Element} control */
+const measure = control => ({ subject: control.getAttribute("data-subject"), box: control.getBoundingClientRect() });
+
+/** Changes the DOM, and guards the consequential controls that the change disturbs. @param {() => void} change */
+export function guardPresses(change) {
+	const measured = new Map(Array.from(document.querySelectorAll(consequential), control => [control, measure(control)]));
+	change();
+	const controls = Array.from(document.querySelectorAll(consequential), control => ({ control, ...measure(control) }));
+	for (const { control, subject, box } of controls) {
+		const before = measured.get(control);
+		if (before?.subject !== subject || !before.box.width && box.width) unsettle(control, { onlyMoved: false });
+		else if (Math.hypot(box.x - before.box.x, box.y - before.box.y) >= minMovePixels) unsettle(control, { onlyMoved: true });
+	}
+}
+
+/** @param {Element} control @param {{ onlyMoved: boolean }} how */
+function unsettle(control, { onlyMoved }) {
+	const earlier = settling.get(control);
+	clearTimeout(earlier?.timer);
+	const timer = setTimeout(() => {
+		settling.delete(control);
+		control.removeAttribute("data-settling");
+	}, settleMs);
+	settling.set(control, { timer, onlyMoved: onlyMoved && (earlier?.onlyMoved ?? true) });
+	control.setAttribute("data-settling", "");
+	// A control that moves under a finger which was already on it is still the one that was meant.
+	if (!onlyMoved || control !== press?.aimedAt) press?.disturbed.add(control);
+}
+
+/** @param {Event} event @param {string} selector */
+const targetOf = ({ target }, selector) => target instanceof Element && target.closest(selector) || undefined;
+
+/** @param {Element} control @param {MouseEvent} click */
+function accepts(control, click) {
+	const byKey = click.detail === 0;
+	if (byKey) return settling.get(control)?.onlyMoved ?? true;
+	return press ? !press.disturbed.has(control) : !settling.has(control);
+}
+
+function endHold() {
+	clearTimeout(hold?.timer);
+	hold?.done.resolve();
+	hold = undefined;
+}
+
+function endPress() {
+	press = undefined;
+	endHold();
+}
+
+addEventListener("pointerdown", event => {
+	press = { aimedAt: targetOf(event, consequential), disturbed: new Set(document.querySelectorAll("[data-settling]")) };
+	if (!targetOf(event, "button, a, summary, label, [type=checkbox], [type=radio]")) return;
+	hold ??= { timer: setTimeout(endHold, maxHoldMs), done: Promise.withResolvers() };
+}, { capture: true });
+
+addEventListener("click", event => {
+	const control = targetOf(event, consequential);
+	if (!control || accepts(control, event)) return;
+	event.preventDefault();
+	event.stopPropagation();
+	endPress();
+}, { capture: true });
+
+addEventListener("click", endPress);
+addEventListener("pointercancel", endPress);

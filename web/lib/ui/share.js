@@ -1,0 +1,68 @@
+/** Gives the person a text, a link or a file. */
+
+import words from "../../words/dom.js";
+import { button } from "./action.js";
+import { ask } from "./dialog.js";
+import { component, h, redraw } from "./draw.js";
+
+const confirmMs = 2_000;
+/** The browser may read a download's URL long after the click. */
+const downloadMs = 60_000;
+
+/** Copies text. If the browser denies clipboard access, it shows the text instead. @param {string} text @returns {Promise<boolean>} whether it was copied */
+async function copy(text) {
+	try {
+		await navigator.clipboard.writeText(text);
+		return true;
+	} catch {
+		const content = () => h("textarea", { value: text, readOnly: true, ariaLabel: words.copyByHand, onfocus: event => event.target.select() });
+		await ask({ title: words.copyByHand, content, cancel: words.close });
+		return false;
+	}
+}
+
+/** @param {ShareData} link @returns {Promise<boolean>} whether the system showed its share sheet */
+async function share(link) {
+	try {
+		await navigator.share(link);
+		return true;
+	} catch (error) {
+		return error instanceof DOMException && error.name === "AbortError";
+	}
+}
+
+/**
+ * With shareTitle, the text is a link for the system's share sheet, and is copied only if there is none. A function supplies the text at the press.
+ * @typedef {import("./draw.js").Props<HTMLButtonElement> & { label: string, text: string | (() => string), shareTitle?: string }} CopyOptions
+ */
+
+/** A button that copies text, and confirms it in its label. */
+export const copyButton = component((/** @type {CopyOptions} */ _) => {
+	let copied = false;
+
+	/** @param {string} text @param {string} [title] */
+	async function give(text, title) {
+		if (title !== undefined && await share({ title, url: text })) return;
+		copied = await copy(text);
+		setTimeout(() => {
+			copied = false;
+			redraw();
+		}, confirmMs);
+	}
+
+	return ({ label, text, shareTitle, className = "", ...props }) => button(copied ? words.copied : label, {
+		...props,
+		className: copied ? `${className} copied` : className,
+		ariaLive: copied ? "polite" : undefined,
+		run: () => give(typeof text === "string" ? text : text(), shareTitle),
+	});
+});
+
+/** Downloads a file. @param {string} name @param {string} type @param {BlobPart[]} parts */
+export function saveFile(name, type, parts) {
+	const link = document.createElement("a");
+	link.href = URL.createObjectURL(new Blob(parts, { type }));
+	link.download = name;
+	link.click();
+	setTimeout(() => URL.revokeObjectURL(link.href), downloadMs);
+}
