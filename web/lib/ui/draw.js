@@ -122,7 +122,7 @@ export function focus(selector, options) {
 
 /** @param {Root} root @param {import("./patch.js").Pass} pass */
 function drawRoot(root, pass) {
-	const ended = root.signal?.aborted;
+	const ended = root.signal?.aborted || !root.parent.isConnected;
 	root.part.drawIn(root.parent, ended ? [] : [root.view()], pass, root.end);
 	if (!ended) return;
 	root.end?.remove();

@@ -33,7 +33,7 @@ export class Part {
 	#node;
 	/** @type {Description | undefined} */
 	#description;
-	/** By key, or by position among the children without a key. @type {Map<string | number, Part>} */
+	/** By key, or else by position. @type {Map<string | number, Part>} */
 	#children = new Map();
 	/** The child nodes that this part has placed. Any others are left alone. @type {Node[]} */
 	#placed = [];
@@ -67,11 +67,10 @@ export class Part {
 	#updateChildren(content, pass) {
 		/** @type {Map<string | number, Part>} */
 		const children = new Map();
-		let position = 0;
-		for (const child of content) {
+		for (const [position, child] of content.entries()) {
 			const description = describe(child);
-			let key = description?.props.key === undefined ? position++ : String(description.props.key);
 			if (!description) continue;
+			let key = description.props.key === undefined ? position : String(description.props.key);
 			while (children.has(key)) key = `${key}\n`; // children with the same key are matched in order
 			const old = this.#children.get(key);
 			const part = old && old.#description?.type === description.type ? old : new Part();

@@ -21,10 +21,10 @@ async function copy(text) {
 	}
 }
 
-/** @param {ShareData} link @returns {Promise<boolean>} whether the system showed its share sheet */
-async function share(link) {
+/** @param {ShareData} data @returns {Promise<boolean>} whether the system showed its share sheet */
+async function openShareSheet(data) {
 	try {
-		await navigator.share(link);
+		await navigator.share(data);
 		return true;
 	} catch (error) {
 		return error instanceof DOMException && error.name === "AbortError";
@@ -32,17 +32,17 @@ async function share(link) {
 }
 
 /**
- * With shareTitle, the text is a link for the system's share sheet, and is copied only if there is none. A function supplies the text at the press.
- * @typedef {import("./draw.js").Props<HTMLButtonElement> & { label: string, text: string | (() => string), shareTitle?: string }} CopyOptions
+ * With `share`, the button opens the system's share sheet, and copies the text only if there is none. A function supplies the text at the press.
+ * @typedef {import("./draw.js").Props<HTMLButtonElement> & { label: string, text: string | (() => string), share?: ShareData }} CopyOptions
  */
 
 /** A button that copies text, and confirms it in its label. */
 export const copyButton = component((/** @type {CopyOptions} */ _) => {
 	let copied = false;
 
-	/** @param {string} text @param {string} [title] */
-	async function give(text, title) {
-		if (title !== undefined && await share({ title, url: text })) return;
+	/** @param {string} text @param {ShareData} [share] */
+	async function give(text, share) {
+		if (share && await openShareSheet(share)) return;
 		copied = await copy(text);
 		setTimeout(() => {
 			copied = false;
@@ -50,11 +50,11 @@ export const copyButton = component((/** @type {CopyOptions} */ _) => {
 		}, confirmMs);
 	}
 
-	return ({ label, text, shareTitle, className = "", ...props }) => button(copied ? words.copied : label, {
+	return ({ label, text, share, className = "", ...props }) => button(copied ? words.copied : label, {
 		...props,
 		className: copied ? `${className} copied` : className,
 		ariaLive: copied ? "polite" : undefined,
-		run: () => give(typeof text === "string" ? text : text(), shareTitle),
+		run: () => give(typeof text === "string" ? text : text(), share),
 	});
 });
 
