@@ -92,25 +92,11 @@ func star(t *testing.T, w *harness.Fixture, friends int) *harness.Person {
 	return star
 }
 
-// until waits until the condition is truthy in the page. If it is a promise, its result counts.
-func (v visitor) until(condition string) {
-	v.Helper()
-	poll[bool](v, "Promise.resolve("+condition+").then(Boolean)")
-}
-
 // light has the page seen by day or by night.
 func (v visitor) light(scheme string) {
 	v.Helper()
 	features := []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}}
 	if _, err := chromedp.Call(v.ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Features: features}); err != nil {
-		v.Fatal(err)
-	}
-}
-
-// keys presses keys.
-func (v visitor) keys(keys string) {
-	v.Helper()
-	if err := chromedp.Do(v.ctx, chromedp.KeyEvent(keys)); err != nil {
 		v.Fatal(err)
 	}
 }
@@ -297,17 +283,6 @@ func certificate(t *testing.T, w *harness.Fixture, p *harness.Person, of *gatewa
 		t.Fatal(err)
 	}
 	return string(r.GetCertificate()), string(public)
-}
-
-// tabTo presses the tabulator until it comes to what is called so.
-func (v visitor) tabTo(name string) {
-	v.Helper()
-	for range 100 {
-		if v.keys("\t"); evaluate[bool](v.window, fmt.Sprintf(`(e => (e.innerText?.trim() || e.ariaLabel || e.labels?.[0].innerText || "").startsWith(%q))(document.activeElement)`, name)) {
-			return
-		}
-	}
-	v.Fatalf("the tabulator does not come to %q: the page says\n%s", name, evaluate[string](v.window, `document.body?.innerText ?? ""`))
 }
 
 // TestKeyboard joins, meets people, reads a card, chooses a background and edits the own card, using only keys.

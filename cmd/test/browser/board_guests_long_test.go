@@ -12,6 +12,7 @@ import (
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
 	"pinfold/crowd"
+	"pinfold/internal/testkit/browsertest"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -39,6 +40,7 @@ func attendeeFile(from, to int) []byte {
 
 // TestUndoSpeed compares imports with their undo. An import's time excludes its preview, and an undo's excludes its dry run.
 func TestUndoSpeed(t *testing.T) {
+	browsertest.Undisturbed(t)
 	at, browser, rows := harness.FreeAddress(t), startBrowser(t.Context(), t), *undoGuests
 	w := harness.StartUp(t, t.TempDir(), func(c *servecmd.UpCommand) { c.HTTP, c.PublicURL = at, "https://pins.example.org" })
 	organiser, api := w.Organiser(t), harness.CodeEvent{Fixture: w, T: t}
@@ -78,6 +80,7 @@ func TestUndoSpeed(t *testing.T) {
 
 // TestGuestsPageSpeed measures the Guests page with 20,000 guests. Each opening is the first call after a restart, in a new browser profile.
 func TestGuestsPageSpeed(t *testing.T) {
+	browsertest.Undisturbed(t)
 	const rows = 20_000
 	data, at, browser := t.TempDir(), harness.FreeAddress(t), startBrowser(t.Context(), t)
 	start := func(t *testing.T) *harness.Fixture {

@@ -12,6 +12,7 @@ import (
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
 	"pinfold/crowd"
+	"pinfold/internal/testkit/browsertest"
 	"pinfold/internal/testkit/eventtest"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 )
@@ -21,6 +22,7 @@ var posterPeople = flag.Int("poster-people", 20_000, "how many people join in Te
 // TestPosterGuestsSpeed measures the Guests page after everyone has joined by poster and published a name. Each opening is the first call
 // after a restart.
 func TestPosterGuestsSpeed(t *testing.T) {
+	browsertest.Undisturbed(t)
 	const phones = 8
 	data, at, browser := t.TempDir(), harness.FreeAddress(t), startBrowser(t.Context(), t)
 	start := func(t *testing.T) *harness.Fixture {

@@ -27,18 +27,6 @@ func (o officer) reads(texts ...string) {
 	}
 }
 
-// fills fills in a field, as who pastes does.
-func (o officer) fills(field, text string) {
-	o.Helper()
-	o.paste(usable(field, "true"), text)
-}
-
-// clicks clicks the last button with exactly that name.
-func (o officer) clicks(name string) {
-	o.Helper()
-	o.click(usable("button", fmt.Sprintf(`e.innerText.trim() === %q`, name)))
-}
-
 // groupedID formats a pin id or a code as the pages show it.
 func groupedID(id string) string {
 	return strings.ToUpper(id[:4] + "-" + id[4:8] + "-" + id[8:12] + "-" + id[12:])

@@ -103,11 +103,8 @@ func (w *window) delivered() []int {
 // startBrowser starts the browser in which all windows of a test are.
 func startBrowser(ctx context.Context, t testing.TB, options ...chromedp.ExecAllocatorOption) context.Context {
 	t.Helper()
-	ctx, cancel := chromedp.NewContext(ctx, browsertest.WithChromium(append(options, chromedp.WSURLReadTimeout(harness.Timeout))...))
+	ctx, cancel := browsertest.NewTab(ctx, t, browsertest.WithChromium(append(options, chromedp.WSURLReadTimeout(harness.Timeout))...))
 	t.Cleanup(cancel)
-	if err := chromedp.Do(ctx); err != nil {
-		t.Fatal(err)
-	}
 	return ctx
 }
 

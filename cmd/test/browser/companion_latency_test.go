@@ -10,6 +10,7 @@ import (
 
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
+	"pinfold/internal/testkit/browsertest"
 )
 
 // stamp records the next click, and when the page has painted a state in which a condition holds.
@@ -29,6 +30,7 @@ const stamp = `(() => {
 // TestConnectTime measures the time from pressing Connect until both screens name the new friend, and from accepting a trade until both
 // confirm it. One attendee shows the code, and each iteration adds a new attendee in a new browser profile, who gives them a pin.
 func TestConnectTime(t *testing.T) {
+	browsertest.Undisturbed(t)
 	at, phone := harness.FreeAddress(t), look{"en", 390, "light"}
 	w := harness.StartUp(t, t.TempDir(), func(c *servecmd.UpCommand) { c.HTTP, c.GuestPins, c.Trading = at, 1000, "400" })
 	(&venue{Fixture: w, t: t}).editTrading(onlyInPacks(101))

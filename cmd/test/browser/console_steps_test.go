@@ -31,20 +31,8 @@ func (e invitedEvent) organiser(name string) officer {
 func (o officer) opens(page string) {
 	o.Helper()
 	link := fmt.Sprintf(`[...document.querySelectorAll("#tabs a")].find(e => e.textContent.startsWith(%q))`, page)
-	o.until(`(link => (link?.click(), link))(` + link + `)`)
+	o.click(link)
 	o.until(link + `.ariaCurrent === "page"`)
-}
-
-// labelled returns an expression for the last visible control whose label starts with the text.
-func labelled(label string) string {
-	return usable("input, select, textarea", fmt.Sprintf(`(e.labels[0]?.textContent ?? e.ariaLabel ?? "").trim().startsWith(%q)`, label))
-}
-
-// enters replaces the value of a field or a select.
-func (o officer) enters(label, text string) {
-	o.Helper()
-	o.until(fmt.Sprintf(`(field => field && ["input", "change"].every(type => Object.assign(field, { value: %q }).dispatchEvent(new Event(type, { bubbles: true }))))(%s)`,
-		text, labelled(label)))
 }
 
 // holds waits until a field has the value.

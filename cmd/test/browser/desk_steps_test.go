@@ -56,7 +56,7 @@ func (o officer) search(query string) {
 	o.Helper()
 	o.fills("#who", "")
 	o.fills("#who", query)
-	evaluate[bool](o.window, `document.querySelector("#who").form.requestSubmit() ?? true`)
+	o.keys("\r")
 }
 
 // findPerson searches, and opens the page of the match that shows the detail, such as an email address or the name again.
@@ -64,7 +64,8 @@ func (o officer) findPerson(query, detail string) {
 	o.Helper()
 	o.search(query)
 	shows := fmt.Sprintf(`e.innerText.includes(%q)`, detail)
-	o.until(fmt.Sprintf(`(%s?.click(), %s)`, usable("#matches button", shows), usable("#desk", shows))) // an only match opens itself
+	o.clickUnless(usable("#matches button", shows), usable("#desk", shows)) // an only match opens itself
+	o.until(usable("#desk", shows))
 }
 
 // confirmCode confirms the open dialog, and returns the link in the QR code that follows.

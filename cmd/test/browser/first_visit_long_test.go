@@ -10,6 +10,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"pinfold/internal/testkit/browsertest"
 )
 
 const (
@@ -55,6 +57,7 @@ func (b slowBody) Read(p []byte) (int, error) {
 
 // TestFirstVisitTime measures how long an invitation takes to open on a slow network, without connection setup.
 func TestFirstVisitTime(t *testing.T) {
+	browsertest.Undisturbed(t)
 	event := startInvitedEvent(t)
 	times := map[string][]float64{}
 	for range 9 {

@@ -22,6 +22,7 @@ import (
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
 	"pinfold/crowd"
+	"pinfold/internal/testkit/browsertest"
 )
 
 var (
@@ -35,6 +36,7 @@ var screens = map[string][2]int64{"big": {1920, 1080}, "laptop": {1280, 800}, "p
 
 // TestHour watches an hour of the demo on screens of each size. It takes pictures, and prints what each tab needs.
 func TestHour(t *testing.T) {
+	browsertest.Undisturbed(t)
 	if *hour == "" {
 		t.Skip("nobody wants to watch: make hour")
 	}

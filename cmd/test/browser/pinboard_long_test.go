@@ -10,6 +10,7 @@ import (
 
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
+	"pinfold/internal/testkit/browsertest"
 )
 
 // showPinBoard returns the milliseconds from pressing Friends until the frame after every pin on the screen is drawn.
@@ -38,6 +39,7 @@ const scrollPinBoard = `(async () => {
 
 // TestPinBoardSpeed measures a board of 1,000 pins on a phone's screen of 390 x 844 at twice the pixel density.
 func TestPinBoardSpeed(t *testing.T) {
+	browsertest.Undisturbed(t)
 	at := harness.FreeAddress(t)
 	w := harness.StartUp(t, t.TempDir(), func(c *servecmd.UpCommand) { c.HTTP = at })
 	v := guest{visitor: wear(startBrowser(t.Context(), t), t, at, star(t, w, 1000))}

@@ -5,10 +5,29 @@ package browsertest
 // object is a JSON object.
 type object = map[string]any
 
-// mouseActions describes a click. WebDriver and WebDriver BiDi share this format.
-func mouseActions(x, y int) []object {
-	return []object{{"type": "pointer", "id": "mouse", "parameters": object{"pointerType": "mouse"}, "actions": []object{
-		{"type": "pointerMove", "x": x, "y": y, "duration": 0}, {"type": "pointerDown", "button": 0}, {"type": "pointerUp", "button": 0},
+// mouseAction has the name that WebDriver uses.
+type mouseAction string
+
+const (
+	pointerMove mouseAction = "pointerMove"
+	pointerDown mouseAction = "pointerDown"
+	pointerUp   mouseAction = "pointerUp"
+)
+
+// mouseActions describes an action at a point. WebDriver and WebDriver BiDi share this format.
+func mouseActions(action mouseAction, at Point) []object {
+	actions := []object{{"type": pointerMove, "x": at.X, "y": at.Y, "duration": 0}}
+	if action != pointerMove {
+		actions = append(actions, object{"type": action, "button": 0})
+	}
+	return []object{{"type": "pointer", "id": "mouse", "parameters": object{"pointerType": "mouse"}, "actions": actions}}
+}
+
+// selectAllActions describes Control+A.
+func selectAllActions() []object {
+	const control = "\ue009"
+	return []object{{"type": "key", "id": "keyboard", "actions": []object{
+		{"type": "keyDown", "value": control}, {"type": "keyDown", "value": "a"}, {"type": "keyUp", "value": "a"}, {"type": "keyUp", "value": control},
 	}}}
 }
 

@@ -38,16 +38,18 @@ type driver interface {
 	reload(ctx context.Context) error
 	// eval evaluates an expression that yields a promise of a string.
 	eval(ctx context.Context, js string) (string, error)
-	click(ctx context.Context, x, y int) error
+	mouse(ctx context.Context, action mouseAction, at Point) error
+	selectAll(ctx context.Context) error
 	keys(ctx context.Context, text string) error
 	screenshot(ctx context.Context) ([]byte, error)
 }
 
 // Browser is one page in a browser with its own empty profile. Its methods fail the test on any error.
 type Browser struct {
-	t      testing.TB
-	engine Engine
-	driver driver
+	t           testing.TB
+	engine      Engine
+	driver      driver
+	waitTimeout time.Duration
 }
 
 // Start starts a browser that can reach only loopback addresses. The test's cleanup stops it. Only Chromium uses the options.
@@ -67,7 +69,8 @@ func Start(t testing.TB, engine Engine, options ...chromedp.ExecAllocatorOption)
 	if !ok {
 		t.Fatalf("unknown browser engine %q: use chromium, firefox or webkit", engine)
 	}
-	b := &Browser{t: t, engine: engine}
+	logSeedOnFailure(t)
+	b := &Browser{t: t, engine: engine, waitTimeout: timeout * 3 / 4}
 	b.do("start", func(ctx context.Context) (err error) {
 		b.driver, err = start(ctx, t, proxy.Listener.Addr().String())
 		return err
@@ -93,12 +96,22 @@ func (b *Browser) Open(url string) {
 		}
 		return b.driver.navigate(ctx, url)
 	})
+	b.delayResponses()
 }
 
 // Reload loads the current page again.
 func (b *Browser) Reload() {
 	b.t.Helper()
 	b.do("reload", b.driver.reload)
+	b.delayResponses()
+}
+
+// delayResponses installs network.js in a loaded page. Chromium has already run it, before the page's scripts.
+func (b *Browser) delayResponses() {
+	b.t.Helper()
+	if b.engine != Chromium {
+		b.wait("the page", "!!"+network(b.t), nil)
+	}
 }
 
 // Eval evaluates a JavaScript expression, awaits it, and unmarshals its JSON into result. The result may be nil.
@@ -134,13 +147,17 @@ func (b *Browser) Wait(condition string) {
 // wait polls until the expression is truthy, and unmarshals it into result.
 func (b *Browser) wait(what, js string, result any) {
 	b.t.Helper()
+	b.await(what, func(ctx context.Context) error { return b.eval(ctx, "("+js+") || Promise.reject('not yet')", result) })
+}
+
+// await calls try until it succeeds.
+func (b *Browser) await(what string, try func(context.Context) error) {
+	b.t.Helper()
 	b.do("wait for "+what, func(ctx context.Context) error {
 		// The polling ends early, to leave time for reading the page.
-		polling, cancel := context.WithTimeout(ctx, timeout*3/4)
+		polling, cancel := context.WithTimeout(ctx, b.waitTimeout)
 		defer cancel()
-		err := poll(polling, func() error {
-			return b.eval(ctx, "("+js+") || Promise.reject('not yet')", result)
-		})
+		err := poll(polling, func() error { return try(ctx) })
 		if err == nil {
 			return nil
 		}
@@ -163,34 +180,6 @@ func poll(ctx context.Context, try func() error) error {
 		case <-time.After(25 * time.Millisecond):
 		}
 	}
-}
-
-// centre finds the centre of the first visible match of a selector, once it is enabled, at rest and not covered.
-const centre = `await (async () => {
-	const element = [...document.querySelectorAll(%s)].find(e => e.getClientRects().length);
-	if (!element || element.disabled || element.ariaDisabled === "true") return;
-	element.scrollIntoView({ block: "center", behavior: "instant" });
-	const locate = () => (box => [box.x + box.width / 2, box.y + box.height / 2].map(Math.round))(element.getBoundingClientRect());
-	const before = locate();
-	await new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)));
-	return String(before) === String(locate()) && element.contains(document.elementFromPoint(...before)) && before;
-})()`
-
-// Click waits until the first visible element that matches a CSS selector can be clicked, and clicks it with the mouse.
-func (b *Browser) Click(selector string) {
-	b.t.Helper()
-	quoted, _ := json.Marshal(selector) // a string always marshals
-	var at [2]int
-	b.wait(selector, fmt.Sprintf(centre, quoted), &at)
-	b.do("click "+selector, func(ctx context.Context) error { return b.driver.click(ctx, at[0], at[1]) })
-}
-
-// Type clicks a field and types over its content with the keyboard.
-func (b *Browser) Type(selector, text string) {
-	b.t.Helper()
-	b.Click(selector)
-	b.Eval("document.activeElement.select()", nil)
-	b.do("type into "+selector, func(ctx context.Context) error { return b.driver.keys(ctx, text) })
 }
 
 // Screenshot returns the viewport as a PNG image.

@@ -8,6 +8,9 @@ import (
 	"os/exec"
 	"testing"
 
+	"github.com/chromedp/cdproto/cdp"
+	"github.com/chromedp/cdproto/input"
+	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/cdproto/target"
 	"github.com/chromedp/chromedp"
 )
@@ -23,22 +26,36 @@ func startChromium(ctx context.Context, t testing.TB, proxy string, extra []chro
 	tab, cancel := chromedp.NewContext(t.Context(), WithChromium(options...))
 	t.Cleanup(cancel)
 	defer context.AfterFunc(ctx, cancel)()
-	if err := detachWorkers(tab); err != nil {
+	if err := prepareTab(tab, t); err != nil {
 		return nil, err
 	}
 	return chromium{tab}, chromedp.Do(tab, chromedp.EmulateViewport(width, height))
 }
 
-// NewTab is like chromedp.NewContext, but opens the tab at once and keeps the debugger away from its service workers. Use it for
-// every tab that loads one of the pages.
+// NewTab is like chromedp.NewContext, but opens the tab at once, delays its API responses and keeps the debugger away from its service
+// workers. Use it for every tab that loads one of the pages.
 func NewTab(ctx context.Context, t testing.TB, options ...chromedp.ContextOption) (context.Context, context.CancelFunc) {
 	t.Helper()
+	logSeedOnFailure(t)
 	tab, cancel := chromedp.NewContext(ctx, options...)
-	if err := detachWorkers(tab); err != nil {
+	if err := prepareTab(tab, t); err != nil {
 		cancel()
 		t.Fatalf("open a tab: %v", err)
 	}
 	return tab, cancel
+}
+
+// Attach returns a Browser that drives an open chromedp tab.
+func Attach(tab context.Context, t testing.TB) *Browser {
+	return &Browser{t: t, engine: Chromium, driver: chromium{tab}, waitTimeout: timeout / 3}
+}
+
+func prepareTab(tab context.Context, t testing.TB) error {
+	if err := detachWorkers(tab); err != nil {
+		return err
+	}
+	_, err := chromedp.Call(tab, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: network(t)})
+	return err
 }
 
 // detachWorkers undoes chromedp's auto-attach. While a debugger is attached to a service worker, a navigation can hang forever if a
@@ -71,8 +88,27 @@ func (c chromium) eval(ctx context.Context, js string) (string, error) {
 	return run(ctx, c, chromedp.Evaluate[string](js, chromedp.EvalAwaitPromise))
 }
 
-func (c chromium) click(ctx context.Context, x, y int) error {
-	return c.do(ctx, chromedp.MouseClickXY(float64(x), float64(y)))
+func (c chromium) mouse(ctx context.Context, action mouseAction, at Point) error {
+	x, y := float64(at.X), float64(at.Y)
+	switch action {
+	case pointerDown:
+		return c.do(ctx, chromedp.MouseEvent(chromedp.MousePressed, x, y, chromedp.ButtonLeft, chromedp.ClickCount(1)))
+	case pointerUp:
+		return c.do(ctx, chromedp.MouseEvent(chromedp.MouseReleased, x, y, chromedp.ButtonLeft, chromedp.ClickCount(1)))
+	default:
+		return c.do(ctx, chromedp.MouseEvent(chromedp.MouseMoved, x, y))
+	}
+}
+
+func (c chromium) selectAll(ctx context.Context) error {
+	return c.do(ctx, chromedp.KeyEvent("a", chromedp.KeyModifiers(chromedp.ModifierCtrl)))
+}
+
+func (c chromium) insertText(ctx context.Context, text string) error {
+	return c.do(ctx, chromedp.Func(func(ctx context.Context, tab *chromedp.Target) error {
+		_, err := cdp.Call(ctx, tab, input.InsertText, input.InsertTextParams{Text: text})
+		return err
+	}))
 }
 
 func (c chromium) keys(ctx context.Context, text string) error {

@@ -123,8 +123,12 @@ func (f *firefox) eval(ctx context.Context, js string) (string, error) {
 	return outcome.Result.Value, err
 }
 
-func (f *firefox) click(ctx context.Context, x, y int) error {
-	return f.call(ctx, "input.performActions", object{"context": f.tab, "actions": mouseActions(x, y)}, nil)
+func (f *firefox) mouse(ctx context.Context, action mouseAction, at Point) error {
+	return f.call(ctx, "input.performActions", object{"context": f.tab, "actions": mouseActions(action, at)}, nil)
+}
+
+func (f *firefox) selectAll(ctx context.Context) error {
+	return f.call(ctx, "input.performActions", object{"context": f.tab, "actions": selectAllActions()}, nil)
 }
 
 func (f *firefox) keys(ctx context.Context, text string) error {

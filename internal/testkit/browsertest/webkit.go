@@ -150,8 +150,12 @@ func (w *webKit) eval(ctx context.Context, js string) (result string, err error)
 	return result, err
 }
 
-func (w *webKit) click(ctx context.Context, x, y int) error {
-	return w.call(ctx, http.MethodPost, "/actions", object{"actions": mouseActions(x, y)}, nil)
+func (w *webKit) mouse(ctx context.Context, action mouseAction, at Point) error {
+	return w.call(ctx, http.MethodPost, "/actions", object{"actions": mouseActions(action, at)}, nil)
+}
+
+func (w *webKit) selectAll(ctx context.Context) error {
+	return w.call(ctx, http.MethodPost, "/actions", object{"actions": selectAllActions()}, nil)
 }
 
 func (w *webKit) keys(ctx context.Context, text string) error {
