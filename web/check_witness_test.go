@@ -15,6 +15,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 
 	"pinfold/internal/proof/merkle"
+	"pinfold/internal/testkit/browsertest"
 )
 
 func witnessSigner(t *testing.T, name string, seed byte) *torchwood.CosignatureSigner {
@@ -76,7 +77,7 @@ func TestCheckWitnesses(t *testing.T) {
 	start := func(lang string) {
 		open(ctx, t, address+"/check?lang="+lang)
 		wait(ctx, t, `!document.querySelector("main").hidden`)
-		evaluate[bool](ctx, t, `document.querySelector("#witnessing").open = true`)
+		browsertest.Attach(ctx, t).Click("#witnessing > summary")
 		enter(ctx, t, "#text", certificate)
 	}
 	shows := func(kind, text string) {

@@ -17,6 +17,8 @@ import (
 
 	"github.com/chromedp/chromedp"
 	"golang.org/x/mod/sumdb/note"
+
+	"pinfold/internal/testkit/browsertest"
 )
 
 // startGateway serves the pages, and states the key as a gateway does, unless that is "".
@@ -49,21 +51,14 @@ func verdictIs(ctx context.Context, t *testing.T, kind, title string) {
 	evaluate[bool](ctx, t, `new Promise(seen => requestAnimationFrame(() => setTimeout(seen, 0, true)))`) // only what was drawn can move
 }
 
-// enter fills in a field, as who pastes does.
-func enter(ctx context.Context, t *testing.T, field, text string) {
+// enter pastes a text into a field. It first opens the section that hides the field, if there is one.
+func enter(ctx context.Context, t *testing.T, selector, text string) {
 	t.Helper()
-	evaluate[bool](ctx, t, fmt.Sprintf(`(field => {
-		field.value = %q;
-		return field.dispatchEvent(new Event("input"));
-	})(document.querySelector(%q))`, text, field))
+	page := browsertest.Attach(ctx, t)
+	field := fmt.Sprintf("document.querySelector(%q)", selector)
+	page.ClickUnless(field+`.closest("details:not([open])")?.querySelector("summary")`, field+".checkVisibility()")
+	page.Fill(field, text)
 }
-
-// dropped drops a file with that text onto the page.
-const dropped = `(text => {
-	const dataTransfer = new DataTransfer();
-	dataTransfer.items.add(new File([text], "medal.json"));
-	return document.querySelector("h1").dispatchEvent(new DragEvent("drop", { dataTransfer, bubbles: true, cancelable: true }));
-})(%q)`
 
 // TestCheckPage has a certificate held against the gateway's own word, then against a key that one brings; then a forged one.
 func TestCheckPage(t *testing.T) {
@@ -99,7 +94,7 @@ func TestCheckPage(t *testing.T) {
 			if fmt.Sprint(counted) != "[5 5 3]" {
 				t.Errorf("%s: got %v, want 5 things proven, 5 that are not, and 3 friends", tt.lang, counted)
 			}
-			evaluate[bool](ctx, t, fmt.Sprintf(dropped, strings.Replace(full, `"award":30`, `"award":29`, 1)))
+			browsertest.Attach(ctx, t).DropFile(`document.querySelector("h1")`, "medal.json", strings.Replace(full, `"award":30`, `"award":29`, 1))
 			verdictIs(ctx, t, "broken", tt.broken)
 			checkManners(ctx, t, fmt.Sprintf("%s, %d wide", tt.lang, size[0]))
 		}

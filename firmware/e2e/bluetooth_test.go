@@ -16,6 +16,7 @@ import (
 
 	"pinfold/client"
 	"pinfold/firmware/host"
+	"pinfold/internal/testkit/browsertest"
 	"pinfold/internal/testkit/qrtest"
 )
 
@@ -30,7 +31,7 @@ type companion struct {
 func openCompanion(t *testing.T, address string) companion {
 	t.Helper()
 	// Web Bluetooth is off by default on Linux. This flag enables what Android has, which does not include getDevices.
-	ctx, cancel := chromedp.NewContext(t.Context(), chromedp.WithAllocatorOptions(chromedp.WSURLReadTimeout(patience), chromedp.Flag("enable-blink-features", "WebBluetooth")))
+	ctx, cancel := browsertest.NewTab(t.Context(), t, chromedp.WithAllocatorOptions(chromedp.WSURLReadTimeout(patience), chromedp.Flag("enable-blink-features", "WebBluetooth")))
 	t.Cleanup(cancel)
 	c := companion{t, ctx, startRadio(ctx, t)}
 	if err := chromedp.Do(ctx, chromedp.EmulateViewport(390, 844), chromedp.Navigate("http://"+address+"/?lang=en")); err != nil {
@@ -63,7 +64,7 @@ func (c companion) sees(text string) {
 
 func (c companion) press(name string) {
 	c.Helper()
-	c.await(fmt.Sprintf(`(found => (found?.click(), !!found))([...document.querySelectorAll("button")].find(b => b.checkVisibility() && b.ariaDisabled !== "true" && b.innerText === %q))`, name))
+	browsertest.Attach(c.ctx, c).ClickElement(fmt.Sprintf(`[...document.querySelectorAll("button")].find(b => b.checkVisibility() && b.ariaDisabled !== "true" && b.innerText === %q)`, name))
 }
 
 // closeMeeting waits for the card of a new friend and closes it, which reveals the next awards.
@@ -71,7 +72,7 @@ func (c companion) closeMeeting() {
 	c.Helper()
 	c.await(`!!document.querySelector(".meeting")?.checkVisibility()`)
 	c.sees("New friend!")
-	c.run(`document.querySelector(".meeting .close").click()`)
+	browsertest.Attach(c.ctx, c).Click(".meeting .close")
 }
 
 // TestBluetooth pairs a running pin through Chromium's Web Bluetooth, and carries its taps. A lost link comes back automatically,
@@ -134,7 +135,7 @@ func TestBluetooth(t *testing.T) {
 
 	c.run(`location.hash = "me/devices"`)
 	c.press("Report lost")
-	c.run(`document.querySelector("dialog .danger").click()`)
+	browsertest.Attach(c.ctx, c).Click("dialog .danger")
 	c.sees("This pin was reported lost") // the phone pin that it added is retired too, but the session can still add a pin
 }
 

@@ -65,7 +65,7 @@ func TestBoardAnnouncements(t *testing.T) {
 
 	t.Log("A scheduled announcement is in the event's time zone, and waits")
 	o.enters("Message to all", "The prize draw begins")
-	o.until(`(` + labelled("Schedule for later") + `.click(), true)`)
+	o.click(labelled("Schedule for later"))
 	o.clicks("Schedule")
 	o.explains("Time at the venue", "Enter a day")
 	tokyo, err := time.LoadLocation("Asia/Tokyo")
@@ -85,7 +85,7 @@ func TestBoardAnnouncements(t *testing.T) {
 	const positions = `JSON.stringify([...document.querySelectorAll(".offer :is(.qr, menu)")].map(e => e.getBoundingClientRect()))`
 	resize(ana.visitor, 360, 640)
 	before := evaluate[string](ana.window, positions)
-	o.until(`(` + labelled("Also show it") + `.click(), true)`)
+	o.click(labelled("Also show it"))
 	o.announces(lunch)
 	ana.showsAnnouncement(lunch)
 	wall.showsAnnouncement("<b>hall B</b>")

@@ -20,7 +20,7 @@ import (
 // QR code. It checks the widths of the image and of its printed part.
 func (o officer) printsBadge(format string, widthMM, inkedMM float64) string {
 	o.Helper()
-	o.until(fmt.Sprintf(`(select => select && Object.assign(select, { value: %q }).dispatchEvent(new Event("change")))(%s)`, format, usable("dialog select", "true")))
+	o.fills("dialog select", format)
 	o.until(usable(".badge-preview", fmt.Sprintf("Math.abs(e.naturalWidth * 25.4 / 96 - %g) < .3", widthMM)))
 	o.picture("desk-badge-" + format)
 	pdf, err := chromedp.Run(o.ctx, chromedp.PrintToPDF(chromedp.PDFStream()))

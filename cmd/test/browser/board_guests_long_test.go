@@ -17,15 +17,32 @@ import (
 )
 
 // timeGuests returns the milliseconds from an action until the frame after the table has the response to it.
-const timeGuests = `(async () => {
+const timeGuests = `async () => {
 	const start = performance.now(), range = () => document.querySelector(".guest-sheet:not([aria-busy]) .paging")?.innerText, before = range();
-	%s;
 	while (!range() || range() === before) {
 		if (await new Promise(requestAnimationFrame) > start + 30_000) throw new Error("the table still shows " + range());
 	}
 	await new Promise(requestAnimationFrame);
 	return performance.now() - start;
-})()`
+}`
+
+// measure performs an action, and returns the result of a JavaScript function that starts when the page gets the action's event.
+func (v visitor) measure(function, event string, action func()) float64 {
+	v.Helper()
+	v.until(fmt.Sprintf(`!addEventListener(%q, () => { window.measured = (%s)(); }, { capture: true, once: true })`, event, function))
+	action()
+	return evaluate[float64](v.window, "measured")
+}
+
+func (o officer) timeClick(element string) float64 {
+	o.Helper()
+	return o.measure(timeGuests, "click", func() { o.click(element) })
+}
+
+func (o officer) timeSearch(query string) float64 {
+	o.Helper()
+	return o.measure(timeGuests, "input", func() { o.paste(labelled("Search"), query) })
+}
 
 var undoGuests = flag.Int("undo-guests", 20_000, "the number of guests in TestUndoSpeed")
 
@@ -73,7 +90,7 @@ func TestUndoSpeed(t *testing.T) {
 	t.Logf("the same guests again: import %v", apply(attendeeFile(0, rows), false))
 	undo(fmt.Sprintf("%d new guests, and as many cancelled", rows), apply(attendeeFile(rows, 2*rows), true), rows)
 
-	opening := evaluate[float64](o.window, fmt.Sprintf(timeGuests, `document.querySelector("#tab-guests").click()`))
+	opening := o.timeClick(usable("#tab-guests", "true"))
 	o.until(fmt.Sprintf(`document.querySelector(".paging").innerText.includes("of " + (%d).toLocaleString("en"))`, rows))
 	t.Logf("opening Guests after the undo: %.0f ms (target: 1000 ms)", opening)
 }
@@ -119,14 +136,13 @@ func TestGuestsPageSpeed(t *testing.T) {
 			w, o := start(t), waiting
 			o.TB = t
 			defer prepare(w)
-			measure := func(action string) float64 { return evaluate[float64](o.window, fmt.Sprintf(timeGuests, action)) }
-			opening = append(opening, measure(`document.querySelector("#tab-guests").click()`))
+			opening = append(opening, o.timeClick(usable("#tab-guests", "true")))
 			o.sees("1–50 of 20,000")
 			for _, filter := range []string{"Problems", "Not mailed", "Joined", "All"} {
-				filtering = append(filtering, measure(usable(".filter-chips button", fmt.Sprintf("e.textContent.startsWith(%q)", filter))+".click()"))
+				filtering = append(filtering, o.timeClick(usable(".filter-chips button", fmt.Sprintf("e.textContent.startsWith(%q)", filter))))
 			}
 			for _, query := range []string{"company 7", "attendee19999@", "example 12", ""} {
-				filtering = append(filtering, measure(fmt.Sprintf(`Object.assign(%s, { value: %q }).dispatchEvent(new Event("input"))`, labelled("Search"), query)))
+				filtering = append(filtering, o.timeSearch(query))
 			}
 		})
 	}

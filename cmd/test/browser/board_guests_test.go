@@ -143,10 +143,7 @@ func TestBoardGuests(t *testing.T) {
 	api.RedeemOnNewPhone(find("silva").GetLink())
 	o.press("Import a list")
 	later := strings.NewReplacer("Lumen,Attending,\r\n6", "Lumen,Refunded,\r\n6", "Chloé", "Chloe").Replace(list)
-	o.until(fmt.Sprintf(`(dataTransfer => {
-		dataTransfer.items.add(new File([%q], "dropped.csv"));
-		return %s?.dispatchEvent(new DragEvent("drop", { dataTransfer, bubbles: true }));
-	})(new DataTransfer())`, later, usable(".drop", "true")))
+	o.driver().DropFile(usable(".drop", "true"), "dropped.csv", later)
 	o.previewsImport("0 1 0 2")
 	o.click(labelled("This file is the whole list"))
 	o.previewsImport("0 1 1 2")

@@ -213,7 +213,8 @@ func TestBoardLook(t *testing.T) {
 	o.enters("Name of team 5", "Umbrella")
 	o.clicks("Save teams")
 	o.servesBrand(`b.teams.length === 5`)
-	second.until(`(window.fetch = realFetch, document.querySelector("#look-teams").requestSubmit(), true)`)
+	second.until(`!addEventListener("submit", () => { window.fetch = realFetch; }, { capture: true, once: true })`)
+	second.clicks("Save teams")
 	o.servesBrand(`b.teams.slice(3).map(team => team.name).join() === "Globex,Umbrella,Initech"`)
 	o.holds("Aliases of Lumen", "Lux")
 

@@ -59,10 +59,9 @@ func TestPosterGuestsSpeed(t *testing.T) {
 			w, o := start(t), waiting
 			o.TB = t
 			defer prepare(w)
-			measure := func(action string) float64 { return evaluate[float64](o.window, fmt.Sprintf(timeGuests, action)) }
-			opening := measure(`document.querySelector("#tab-guests").click()`)
+			opening := o.timeClick(usable("#tab-guests", "true"))
 			o.until(fmt.Sprintf(`document.querySelector(".paging").innerText.includes("1–50 of " + (%d).toLocaleString("en"))`, *posterPeople))
-			searching := measure(fmt.Sprintf(`Object.assign(%s, { value: %q }).dispatchEvent(new Event("input"))`, labelled("Search"), crowd.Name(7)))
+			searching := o.timeSearch(crowd.Name(7))
 			t.Logf("opening: %.0f ms (target: 1000 ms), searching: %.0f ms (target: 200 ms)", opening, searching)
 		})
 	}

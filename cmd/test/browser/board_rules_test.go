@@ -48,7 +48,9 @@ func TestBoardRules(t *testing.T) {
 	ana.savePage("rules-empty")
 	ana.unfolds("Backgrounds")
 	ben.unfolds("Backgrounds")
-	ana.until(`[...document.querySelectorAll(".collectible-rows li")].slice(4).every(row => row.querySelector("button:last-child").click() ?? true)`)
+	for row := evaluate[int](ana.window, `document.querySelectorAll(".collectible-rows li").length`); row > 4; row-- {
+		ana.click(usable(fmt.Sprintf(".collectible-rows li:nth-child(%d) button:last-child", row), "true"))
+	}
 	ana.enters("Event name", "Harbour Days")
 	ana.enters("First day", time.Now().AddDate(0, 0, 3).Format(time.DateOnly))
 	ana.enters("Time zone", "Valencia")

@@ -48,7 +48,7 @@ func TestBoardWinners(t *testing.T) {
 	desk.lacks("Only for friends")
 	desk.lacks("Rude word")
 	guest{visitor: desk.visitor}.capture("winners")
-	evaluate[bool](desk.window, `Object.assign(document.querySelector("#steps-day"), { value: "2021-07-23" }).dispatchEvent(new Event("change"))`)
+	desk.fills("#steps-day", "2021-07-23")
 	desk.reads("Nobody yet.")
 	desk.click(usable("#most-friends button", `e.innerText.includes("Cleo")`))
 	desk.until(usable("#desk", `e.innerText.includes("Cleo Park") && e.querySelector("[value=EVENT_KIND_STEPS]")`))

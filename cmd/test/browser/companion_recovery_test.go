@@ -98,7 +98,7 @@ func TestCompanionRecovery(t *testing.T) {
 	ana.showLayout("list")
 	ana.mouseClick(usable(".friends summary", "true"))
 	ana.paste(usable(".friends textarea", "true"), "Wants the slides")
-	evaluate[bool](ana.window, `document.querySelector(".friends textarea").dispatchEvent(new Event("change"))`)
+	ana.keys("\t")
 	ana.sees("saved")
 
 	t.Log("Her own invitation opens her account; a second one does not replace it")

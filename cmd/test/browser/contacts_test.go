@@ -81,8 +81,7 @@ func (p contactsPage) search(query string) []string {
 // openFriend expands the row of a friend.
 func (p contactsPage) openFriend(name string) {
 	p.Helper()
-	p.until(fmt.Sprintf(`(found => found && (found.closest("details").open = true))(
-		[...document.querySelectorAll(".friends strong")].find(e => e.checkVisibility() && e.textContent === %q))`, name))
+	p.expand(usable(".friends details", fmt.Sprintf(`e.querySelector("strong")?.textContent === %q`, name)))
 }
 
 // saved presses a button and parses the vCards that it offers for download.

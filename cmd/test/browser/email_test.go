@@ -156,7 +156,7 @@ func TestCompanionEmail(t *testing.T) {
 	ana.open(fragmentOf(link))
 	ana.press("connect")
 	ana.paste(usable(".meeting textarea", "true"), "Wants the slides")
-	evaluate[bool](ana.window, `document.querySelector(".meeting textarea").dispatchEvent(new Event("change"))`)
+	ana.keys("\t")
 	ana.sees("saved")
 	ben.Type(".meeting textarea", "Met at lunch")
 	ben.sees("Saved.")

@@ -112,7 +112,7 @@ func (e *faultyEvent) withdraw() {
 		e.t.Logf("%s: removes the contact detail", shy.name)
 		shy.openMe("card")
 		shy.click(usable(".card .handles li > button", "true"))
-		shy.card, shy.contact = shy.appendTo(usable(".card textarea", "true"), shy.card, newWord(rng), `field.form.querySelector(".act").click()`), ""
+		shy.card, shy.contact = shy.appendTo(usable(".card textarea", "true"), shy.card, newWord(rng), shy.submitCard), ""
 	})
 
 	p := e.pick()

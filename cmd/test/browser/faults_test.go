@@ -13,6 +13,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"pinfold/cmd/internal/harness"
 	"pinfold/internal/organiser/mailer/smtptest"
 	"pinfold/internal/testkit/testseed"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
@@ -216,15 +217,28 @@ func (p *faultyPhone) connectTo(rng *rand.Rand, fragment string) {
 	} else {
 		p.until(fmt.Sprintf(`location.hash = %q`, fragment))
 	}
-	p.until(`(` + usable(`.connect > .act, .connect [href="#friends"], .known ~ .back`, "true") + `?.click(), !location.hash.includes("="))`)
+	const done = `!location.hash.includes("=")`
+	for presses := 1; p.clickUnless(usable(`.connect > .act, .connect [href="#friends"], .known ~ .back`, "true"), done); presses++ {
+		if presses > 20 {
+			p.Fatalf("%s: Connect keeps failing", p.name)
+		}
+	}
 }
 
 func (p *faultyPhone) acceptRequests() {
 	p.showView("tap")
-	if evaluate[bool](p.window, `(button => (button?.click(), !!button))(`+usable(".request-count .act", "true")+`)`) {
+	if p.acceptShown() {
 		p.Logf("%s: accepts", p.name)
 	}
 }
+
+// acceptShown presses Accept if the page shows a request.
+func (p *faultyPhone) acceptShown() bool {
+	accept := usable(".request-count .act", "true")
+	return p.clickUnless(accept, "!"+accept)
+}
+
+func (p *faultyPhone) submitCard() { p.click(usable("form.card > .act", "true")) }
 
 func newWord(rng *rand.Rand) string { return fmt.Sprintf("[%06x]", rng.IntN(1<<24)) }
 
@@ -241,7 +255,7 @@ func (p *faultyPhone) edit(rng *rand.Rand) {
 	word := newWord(rng)
 	p.Logf("%s: adds %s to the card", p.name, word)
 	p.openMe("card")
-	p.card = p.appendTo(usable(".card textarea", "true"), p.card, word, `field.form.querySelector(".act").click()`)
+	p.card = p.appendTo(usable(".card textarea", "true"), p.card, word, p.submitCard)
 }
 
 func (p *faultyPhone) editNote(rng *rand.Rand) {
@@ -256,22 +270,19 @@ func (p *faultyPhone) addToNote(rng *rand.Rand, name, text string) string {
 	p.Logf("%s: adds %s to the note about %s", p.name, word, name)
 	p.showLayout("list")
 	row := func(title string) string {
-		return usable(".friends details", fmt.Sprintf(`e.querySelector("strong").textContent === %q && e.querySelector("textarea").value === %q && (e.open = true)`, title, text))
+		return usable(".friends details", fmt.Sprintf(`e.querySelector("strong").textContent === %q && e.querySelector("textarea").value === %q`, title, text))
 	}
 	// The QR code of a device that signed in later has no name.
-	return p.appendTo("("+row(name)+" ?? "+row("Someone")+`)?.querySelector("textarea")`, text, word, `field.dispatchEvent(new Event("change"))`)
+	details := "(" + row(name) + " ?? " + row("Someone") + ")"
+	p.expand(details)
+	return p.appendTo(details+`?.querySelector("textarea")`, text, word, func() { p.keys("\t") })
 }
 
 // appendTo waits until a field shows all earlier edits, adds the word, and waits until that is stored on the phone.
-func (p *faultyPhone) appendTo(field, text, word, finish string) string {
+func (p *faultyPhone) appendTo(field, text, word string, finish func()) string {
 	p.Helper()
-	p.until(fmt.Sprintf(`(field => {
-		if (field?.value !== %q) return false;
-		field.value += %q;
-		field.dispatchEvent(new Event("input", { bubbles: true }));
-		%s;
-		return true;
-	})(%s)`, text, word, finish, field))
+	p.paste(fmt.Sprintf(`[%s].find(field => field?.value === %q)`, field, text), text+word)
+	finish()
 	p.hasStored(word)
 	return text + word
 }
@@ -307,14 +318,15 @@ func (e *faultyEvent) acceptAll() {
 	e.unsettled = nil
 	for _, p := range e.devices {
 		p.showView("tap")
-		p.until(`window.accepting = setInterval(() => ` + usable(".request-count .act", "true") + `?.click(), 50)`)
 	}
-	for _, p := range e.devices {
-		p.hasFriends(len(p.notes))
-	}
-	for _, p := range e.devices {
-		p.until(`!clearInterval(accepting)`)
-	}
+	harness.Await(e.t, "all friendships", func() bool {
+		complete := true
+		for _, p := range e.devices {
+			p.acceptShown()
+			complete = complete && evaluate[bool](p.window, fmt.Sprintf(`document.querySelector(".shelf data")?.value === "%d"`, len(p.notes)))
+		}
+		return complete
+	})
 }
 
 // lacksWithdrawn waits until a device stores no address that was withdrawn from its wearer.

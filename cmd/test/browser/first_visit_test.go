@@ -45,7 +45,9 @@ func TestCompanionFirstVisitRequests(t *testing.T) {
 		mu.Unlock()
 		gateway.ServeHTTP(w, r)
 	})
-	v.until(`document.querySelector("header").checkVisibility() || ` + usable(".act", "true") + `?.click()`)
+	v.press("redeem.CODE_KIND_JOIN.action")
+	v.click(usable(".introduction .act", "true"))
+	v.until(`document.querySelector("header").checkVisibility()`)
 	v.until(`navigator.serviceWorker.controller?.state === "activated"`)
 	v.scan()
 

@@ -42,6 +42,12 @@ func (v visitor) clickUnless(element, condition string) bool {
 	return v.driver().ClickUnless(element, condition)
 }
 
+// expand waits for a details element, and opens it if it is closed.
+func (v visitor) expand(details string) {
+	v.Helper()
+	v.clickUnless("("+details+`)?.querySelector("summary")`, "("+details+")?.open")
+}
+
 // mouseClick is the same as click.
 func (v visitor) mouseClick(element string) {
 	v.Helper()

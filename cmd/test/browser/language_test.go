@@ -14,7 +14,7 @@ import (
 
 func (v guest) selectLanguage(tag string) {
 	v.Helper()
-	v.until(fmt.Sprintf(`(select => select && (select.value = %q) && select.dispatchEvent(new Event("change")))(document.querySelector("main .language select"))`, tag))
+	v.paste(usable("main .language select", "true"), tag)
 }
 
 // switchTo chooses a language and waits for the page to reload in it.

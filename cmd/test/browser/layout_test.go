@@ -65,7 +65,9 @@ func (v *venue) checkMainScreens(ana, ben handset) {
 		h.sees("saveContact")
 		h.checkLayout("met")
 		h.displayedCode()
-		evaluate[bool](h.window, `(document.querySelectorAll(".celebration > button, #met a").forEach(e => e.click()), true)`)
+		for _, selector := range []string{".celebration > button", "#met a"} {
+			h.clickUnless(usable(selector, "true"), "!"+usable(selector, "true"))
+		}
 		h.checkLayout("meeting")
 		h.press("views.friends")
 		h.until(usable(".pinboard button", "true"))

@@ -14,15 +14,14 @@ import (
 )
 
 // showPinBoard returns the milliseconds from pressing Friends until the frame after every pin on the screen is drawn.
-const showPinBoard = `(async () => {
+const showPinBoard = `async () => {
 	const start = performance.now();
-	document.querySelector("nav [href='#friends']").click();
 	const drawn = pins => pins.length === 1000 && pins.slice(0, 60).every(pin => pin.firstChild?.width || pin.getBoundingClientRect().top > innerHeight);
 	do await new Promise(requestAnimationFrame);
 	while (!drawn([...document.querySelectorAll(".pinboard .enamel")]));
 	await new Promise(requestAnimationFrame);
 	return performance.now() - start;
-})()`
+}`
 
 // scrollPinBoard scrolls to the end at 2,000 pixels per second. It returns the frames per second, and the percentage of frames in which the
 // pin in the middle of the screen was not drawn yet.
@@ -51,7 +50,7 @@ func TestPinBoardSpeed(t *testing.T) {
 		v.browse("about:blank", v.address)
 		v.hasFriends(1000)
 		v.until(`document.querySelectorAll(".shelf canvas").length === 5`)
-		times = append(times, evaluate[float64](v.window, showPinBoard))
+		times = append(times, v.measure(showPinBoard, "click", func() { v.click(usable(`nav [href="#friends"]`, "true")) }))
 	}
 	slices.Sort(times)
 	t.Logf("opening: median %.0f ms, maximum %.0f ms (target: 1000 ms)", times[len(times)/2], times[len(times)-1])

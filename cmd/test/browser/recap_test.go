@@ -135,7 +135,10 @@ func TestCompanionRecap(t *testing.T) {
 	}
 
 	// Share is pressed before the picture without the name is ready.
-	evaluate[bool](v.window, `[".recap input", ".recap .act"].every(selector => document.querySelector(selector).click() ?? true)`)
+	v.until(holdPictures)
+	v.click(usable(".recap input", "true"))
+	v.click(usable(".recap .act", "true"))
+	v.until(`!releasePictures()`)
 	v.sentRecap("shared gopherconf-lisbon-recap.jpg")
 	if got := evaluate[[]string](v.window, `sent.text`); !slices.Equal(got, anonymous) {
 		t.Errorf("the shared picture says %q, want %q", got, anonymous)
@@ -241,3 +244,13 @@ func TestCompanionRecapPictures(t *testing.T) {
 		t.Errorf("pins are misplaced for these counts: %v", counts)
 	}
 }
+
+// holdPictures keeps encoded pictures from the page until releasePictures is called.
+const holdPictures = `(() => {
+	const { toBlob } = HTMLCanvasElement.prototype;
+	const released = new Promise(resolve => { window.releasePictures = resolve; });
+	HTMLCanvasElement.prototype.toBlob = function (done, ...options) {
+		toBlob.call(this, blob => released.then(() => done(blob)), ...options);
+	};
+	return true;
+})()`

@@ -1,4 +1,4 @@
-//go:build browser
+//go:build browser || firmware
 
 // Package browsertest drives Chromium, Firefox and WebKit through one interface. Only tests import it, and it needs Linux.
 package browsertest

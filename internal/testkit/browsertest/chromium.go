@@ -1,4 +1,4 @@
-//go:build browser
+//go:build browser || firmware
 
 package browsertest
 
@@ -13,6 +13,7 @@ import (
 	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/cdproto/target"
 	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
 )
 
 // chromium speaks the Chrome DevTools Protocol.
@@ -111,21 +112,60 @@ func (c chromium) insertText(ctx context.Context, text string) error {
 	}))
 }
 
+// keys sends a key's text with its keydown, as a keyboard does. chromedp.KeyEvent would send the text even after a cancelled keydown.
 func (c chromium) keys(ctx context.Context, text string) error {
-	return c.do(ctx, chromedp.KeyEvent(text))
+	var events []*input.DispatchKeyEventParams
+	for _, key := range text {
+		for _, event := range kb.Encode(key) {
+			if event.Type == kb.KeyChar {
+				down := events[len(events)-1]
+				down.Text, down.UnmodifiedText = event.Text, event.UnmodifiedText
+			} else {
+				events = append(events, event)
+			}
+		}
+	}
+	return c.do(ctx, chromedp.Func(func(ctx context.Context, tab *chromedp.Target) error {
+		for _, event := range events {
+			if _, err := cdp.Call(ctx, tab, input.DispatchKeyEvent, *event); err != nil {
+				return err
+			}
+		}
+		return nil
+	}))
 }
 
 func (c chromium) screenshot(ctx context.Context) ([]byte, error) {
 	return run(ctx, c, chromedp.CaptureScreenshot())
 }
 
-// Resize sets the size of the page in CSS pixels. It needs Chromium.
-func (b *Browser) Resize(width, height int64) {
+func (c chromium) dropFile(ctx context.Context, path string, at Point) error {
+	const copyOperation = 1
+	data := &input.DragData{Items: []*input.DragDataItem{}, Files: []string{path}, DragOperationsMask: copyOperation}
+	return c.do(ctx, chromedp.Func(func(ctx context.Context, tab *chromedp.Target) error {
+		for _, step := range []input.DispatchDragEventType{"dragEnter", "dragOver", "drop"} {
+			event := input.DispatchDragEventParams{Type: step, X: float64(at.X), Y: float64(at.Y), Data: data}
+			if _, err := cdp.Call(ctx, tab, input.DispatchDragEvent, event); err != nil {
+				return err
+			}
+		}
+		return nil
+	}))
+}
+
+func (b *Browser) needChromium(operation string) chromium {
 	b.t.Helper()
 	c, ok := b.driver.(chromium)
 	if !ok {
-		b.t.Fatalf("%s cannot resize its page", b.engine)
+		b.t.Fatalf("%s cannot %s", b.engine, operation)
 	}
+	return c
+}
+
+// Resize sets the size of the page in CSS pixels. It needs Chromium.
+func (b *Browser) Resize(width, height int64) {
+	b.t.Helper()
+	c := b.needChromium("resize its page")
 	b.do("resize", func(ctx context.Context) error { return c.do(ctx, chromedp.EmulateViewport(width, height)) })
 }
 

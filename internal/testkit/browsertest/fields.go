@@ -1,10 +1,12 @@
-//go:build browser
+//go:build browser || firmware
 
 package browsertest
 
 import (
 	"context"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"time"
 
@@ -47,11 +49,20 @@ func (b *Browser) Fill(element, value string) {
 // Paste replaces the selection in the focused field. It needs Chromium.
 func (b *Browser) Paste(text string) {
 	b.t.Helper()
-	c, ok := b.driver.(chromium)
-	if !ok {
-		b.t.Fatalf("%s cannot paste: use Type", b.engine)
-	}
+	c := b.needChromium("paste")
 	b.do("paste", func(ctx context.Context) error { return c.insertText(ctx, text) })
+}
+
+// DropFile drags a file onto an element. It needs Chromium.
+func (b *Browser) DropFile(element, name, content string) {
+	b.t.Helper()
+	c := b.needChromium("drop a file")
+	path := filepath.Join(b.t.TempDir(), name)
+	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
+		b.t.Fatal(err)
+	}
+	at := b.Locate(element)
+	b.do("drop "+name, func(ctx context.Context) error { return c.dropFile(ctx, path, at) })
 }
 
 // focus moves the focus to the first part of a field, as Tab does.
