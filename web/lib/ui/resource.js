@@ -102,6 +102,11 @@ export class Resource extends EventTarget {
 		return saved;
 	}
 
+	/** Resolves when the saves so far have finished or failed. */
+	saved() {
+		return this.#lastSave;
+	}
+
 	/** @template R @param {() => Promise<R>} write @param {((response: R, value: T) => T) | undefined} apply @param {K} key */
 	async #save(write, apply, key) {
 		const before = this.value;
