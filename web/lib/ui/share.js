@@ -33,17 +33,17 @@ async function openShareSheet(data) {
 
 /**
  * With `share`, the button opens the system's share sheet, and copies the text only if there is none. A function supplies the text at the press.
- * @typedef {import("./draw.js").Props<HTMLButtonElement> & { label: string, text: string | (() => string), share?: ShareData }} CopyOptions
+ * @typedef {Omit<import("./action.js").ButtonOptions, "run"> & { label: string, text: string | (() => string | Promise<string>), share?: ShareData }} CopyOptions
  */
 
 /** A button that copies text, and confirms it in its label. */
 export const copyButton = component((/** @type {CopyOptions} */ _) => {
 	let copied = false;
 
-	/** @param {string} text @param {ShareData} [share] */
+	/** @param {string | Promise<string>} text @param {ShareData} [share] */
 	async function give(text, share) {
 		if (share && await openShareSheet(share)) return;
-		copied = await copy(text);
+		copied = await copy(typeof text === "string" ? text : await text); // Safari allows copying only during the press
 		setTimeout(() => {
 			copied = false;
 			redraw();
