@@ -17,6 +17,8 @@ export function dismissErrors() {
 
 export class Action {
 	busy = false;
+	/** Resolves when the latest run has ended. */
+	finished = Promise.resolve(true);
 	/** @type {unknown} */
 	#error;
 	#errorDrawn = false;
@@ -37,6 +39,12 @@ export class Action {
 	async run(work) {
 		checkNotDrawing();
 		if (this.busy) return false;
+		this.finished = this.#run(work);
+		return this.finished;
+	}
+
+	/** @param {() => unknown} work */
+	async #run(work) {
 		this.busy = true;
 		this.dismiss();
 		try {

@@ -120,6 +120,13 @@ export function focus(selector, options) {
 	return element;
 }
 
+/** Like focus, unless a control has the focus. Use it after an await, when the person may be typing elsewhere. @param {string} selector @param {FocusOptions} [options] */
+export function focusIfLost(selector, options) {
+	drawNow();
+	const onControl = document.activeElement instanceof HTMLElement && document.activeElement.tabIndex >= 0;
+	if (!onControl) focus(selector, options);
+}
+
 /** @param {Root} root @param {import("./patch.js").Pass} pass */
 function drawRoot(root, pass) {
 	const ended = root.signal?.aborted || !root.parent.isConnected;

@@ -21,8 +21,8 @@ const svgTags = new Set(["svg", "g", "path", "polyline", "line", "rect", "circle
 
 /** @param {Child} child @returns {Description | undefined} */
 function describe(child) {
-	if (child === 0 || child && typeof child !== "object") return { type: textType, props: { text: String(child) }, children: [] };
-	if (!child) return undefined;
+	if (!child && child !== 0) return undefined;
+	if (typeof child !== "object") return { type: textType, props: { text: String(child) }, children: [] };
 	if (Array.isArray(child)) return { type: listType, props: {}, children: child };
 	return child instanceof Node ? { type: child, props: {}, children: [] } : child;
 }
@@ -43,14 +43,16 @@ export class Part {
 	#mounted;
 	/** Calls the handler of the latest description. @type {EventListener | undefined} */
 	#listener;
-	/** Whether the person has changed the control since it was drawn. */
+	/** Whether a control's choice may differ from its description, after input or a change of its options. */
 	#changed = false;
 
 	/** Draws content in a parent. @param {Node} parent @param {Child[]} content @param {Pass} pass @param {Node | null} [end] the node that follows the content */
 	drawIn(parent, content, pass, end = null) {
 		this.#updateChildren(content, pass);
 		const nodes = this.#childNodes([]);
+		if (nodes.length === this.#placed.length && nodes.every((node, i) => node === this.#placed[i])) return;
 		place(parent, this.#placed, nodes, end);
+		this.#changed = true;
 		this.#placed = nodes;
 	}
 
@@ -147,7 +149,6 @@ const follows = (node, other) => !!other && (other.compareDocumentPosition(node)
 
 /** Replaces one sequence of a parent's nodes with another. @param {Node} parent @param {Node[]} before @param {Node[]} wanted @param {Node | null} end */
 function place(parent, before, wanted, end) {
-	if (before.length === wanted.length && before.every((node, i) => node === wanted[i])) return;
 	const staying = new Set(wanted);
 	for (const node of before) {
 		if (!staying.has(node) && node.parentNode === parent) parent.removeChild(node);

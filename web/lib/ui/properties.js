@@ -36,7 +36,7 @@ function setProperty(element, name, value) {
 /**
  * Writes a control's value or its tick.
  * @param {any} control @param {Props} props @param {Props} before
- * @param {boolean} changed whether a handler has seen the person change it. A choice that the page did not accept is then reverted
+ * @param {boolean} changed whether it has had input, or has other options. A choice that the page did not accept is then reverted
  */
 export function setControlState(control, { value, checked }, before, changed) {
 	if (checked !== undefined && (changed || checked !== before.checked)) control.checked = checked;
