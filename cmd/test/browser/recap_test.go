@@ -135,10 +135,11 @@ func TestCompanionRecap(t *testing.T) {
 	}
 
 	// Share is pressed before the picture without the name is ready.
-	v.until(holdPictures)
+	v.until(holdLogo)
 	v.click(usable(".recap input", "true"))
+	v.until("window.logoIsHeld")
 	v.click(usable(".recap .act", "true"))
-	v.until(`!releasePictures()`)
+	v.until(`!releaseLogo()`)
 	v.sentRecap("shared gopherconf-lisbon-recap.jpg")
 	if got := evaluate[[]string](v.window, `sent.text`); !slices.Equal(got, anonymous) {
 		t.Errorf("the shared picture says %q, want %q", got, anonymous)
@@ -245,12 +246,13 @@ func TestCompanionRecapPictures(t *testing.T) {
 	}
 }
 
-// holdPictures keeps encoded pictures from the page until releasePictures is called.
-const holdPictures = `(() => {
-	const { toBlob } = HTMLCanvasElement.prototype;
-	const released = new Promise(resolve => { window.releasePictures = resolve; });
-	HTMLCanvasElement.prototype.toBlob = function (done, ...options) {
-		toBlob.call(this, blob => released.then(() => done(blob)), ...options);
-	};
-	return true;
+// holdLogo keeps the next picture waiting for its logo until releaseLogo is called.
+const holdLogo = `(() => {
+	const released = new Promise(resolve => { window.releaseLogo = resolve; });
+	return !!Object.defineProperty(HTMLImageElement.prototype, "onload", {
+		set(loaded) {
+			window.logoIsHeld = true;
+			this.addEventListener("load", event => released.then(() => loaded(event)));
+		},
+	});
 })()`
