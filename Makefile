@@ -119,13 +119,12 @@ compat: ## Check the protobuf and Go APIs against every release
 	go -C tools test ./...
 	set -e; for release in $(RELEASES); do tools/check-api $$release; done
 
-# These take longest, or repeat a journey in other conditions.
-SLOW_BROWSER := TestOwnEvent|TestBoardTwoGateways|TestCompanionKeepsake|TestCompanionRecovery|TestCompanionLayoutShift|TestCompanionConditions|TestCompanionLargeText|TestCompanionFilteringProxy|TestBoardTrading|TestDeskFollowsACopy|TestBrowserRarePins
+# Browser tests often wait for a control to settle or for a page's timer, so more run at once than there are cores.
+BROWSER = $(QUICK) -tags browser -timeout 30m -parallel $$(($(CORES) * 2 + 1))
 
+# Whole packages run, so that no new test is left out. companion-test-long runs TestCompanionFaults, and firefox-test runs TestEngines.
 browser-test: ## Test the pages in Chromium, and the main journey with WebKit
-	go test $(QUICK) -tags browser -timeout 30m -count 1 ./web
-	$(RUN) 'TestBrowser|TestCompanion|TestAccessible|TestKeyboard|TestAway|TestBoard|TestEventsAtOneAddress' \
-		-skip 'TestCompanionFaults|$(SLOW_BROWSER)' $(QUICK) -tags browser -timeout 30m -parallel $$(($(CORES) + 1)) ./cmd/test/browser
+	GOGC=400 go test -v -count 1 -skip '^TestCompanionFaults$$|^TestEngines$$' $(BROWSER) -p 2 ./cmd/test/browser ./web ./internal/testkit/browsertest
 	$(RUN) TestBrowserStorage $(QUICK) -tags browser ./cmd/test/compat
 
 app-guide-test: ## Follow the app guide outside the checkout: a Go and a Python program become friends
@@ -141,13 +140,12 @@ SEQUENTIAL := . ./art ./art/enamel ./firmware/test/% ./internal/domain/fact ./in
 	./internal/organiser/report ./internal/organiser/rulesfile ./internal/organiser/sheets ./internal/organiser/slips ./internal/organiser/surname \
 	./internal/proof/evidence ./internal/proof/merkle ./internal/social/badge ./internal/social/card ./internal/testkit/qrtest \
 	./proto/% ./services/gateway ./services/rewards ./services/steps ./services/tap
-# These run programs or a whole gateway, or compute for long. race-all covers them and SYSTEM.
-WHOLE := ./audit ./crowd ./docs ./examples/% ./internal/organiser/brand \
-	$(addprefix ./services/gateway/internal/,attendee desk organiser organiser/files)
+# These run programs or compute for long. race-all covers them and SYSTEM.
+WHOLE := ./audit ./crowd ./docs ./examples/% ./internal/organiser/brand
 
-race: ## Test the concurrent library packages with the race detector
+race: ## Test the concurrent library packages and the gateway's handlers with the race detector
 	GORACE=atexit_sleep_ms=0 go test $(QUICK) -race -count 1 -timeout 30m -p $$(($(CORES) + 1)) \
-		$(filter-out $(SYSTEM) $(WHOLE) $(SEQUENTIAL),$(ALL))
+		./services/gateway/internal/... $(filter-out $(SYSTEM) $(WHOLE) $(SEQUENTIAL),$(ALL))
 
 ##@ Long tests
 
@@ -157,8 +155,10 @@ release: ## Run CI and a short run of each kind of long check, within 80 minutes
 soak: ## Run the soak tests, long fuzzing and full benchmarks; takes many hours (STEPS, RESUME=1)
 	.ci/soak $(if $(RESUME),--resume) $(STEPS)
 
-browser-test-slow: ## Run the slow browser tests that browser-test skips
-	$(RUN) '$(SLOW_BROWSER)' $(QUICK) -tags browser -timeout 30m -parallel $$(($(CORES) + 1)) ./cmd/test/browser
+SLOW_BROWSER := TestOwnEvent|TestBoardTwoGateways|TestCompanionKeepsake|TestCompanionRecovery|TestCompanionLayoutShift|TestCompanionConditions|TestCompanionLargeText|TestCompanionFilteringProxy|TestBoardTrading|TestDeskFollowsACopy|TestBrowserRarePins
+
+browser-test-slow: ## Run only the slowest tests of browser-test
+	$(RUN) '$(SLOW_BROWSER)' $(BROWSER) ./cmd/test/browser
 
 firefox-test: ## Test the browser drivers, and the main journey between Chromium and Firefox
 	go test -tags browser -count 1 ./internal/testkit/browsertest
