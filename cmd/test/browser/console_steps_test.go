@@ -31,6 +31,7 @@ func (e invitedEvent) organiser(name string) officer {
 func (o officer) opens(page string) {
 	o.Helper()
 	link := fmt.Sprintf(`[...document.querySelectorAll("#tabs a")].find(e => e.textContent.startsWith(%q))`, page)
+	o.clickUnless(usable("#menu-toggle", `e.ariaExpanded === "false"`), link+"?.checkVisibility()") // a phone folds the menu
 	o.click(link)
 	o.until(link + `.ariaCurrent === "page"`)
 }
