@@ -3,6 +3,7 @@
 package web_test
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"io/fs"
@@ -10,6 +11,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"pinfold/internal/testkit/browsertest"
 )
 
 // addTestFiles serves the directory tests, the test vectors and an empty page.
@@ -38,9 +41,10 @@ func TestScripts(t *testing.T) {
 		t.Fatalf("found no test files: %v", err)
 	}
 	browser := startTabbedBrowser(t)
+	lister := startScriptedGateway(browser, t)
 	for _, file := range files {
 		t.Run(strings.TrimSuffix(file, ".test.js"), func(t *testing.T) {
-			blank := startScriptedGateway(browser, t).openPage(browser, t, "/blank")
+			blank := lister.openPage(browser, t, "/blank")
 			tests := evaluate[[]struct{ Name, Page string }](blank, t, script(t, "harness.js", "list", file))
 			if len(tests) == 0 {
 				t.Fatalf("%s registers no tests", file)
@@ -49,11 +53,36 @@ func TestScripts(t *testing.T) {
 				t.Run(test.Name, func(t *testing.T) {
 					g := startScriptedGateway(browser, t)
 					g.on("Deliver", acceptStatements)
-					for _, failure := range evaluate[[]string](g.openPage(browser, t, test.Page), t, script(t, "harness.js", "run", file, test.Name)) {
-						t.Error(failure)
-					}
+					runScript(g.openPage(browser, t, test.Page), t, file, test.Name)
 				})
 			}
 		})
+	}
+}
+
+// runScript runs one test, and performs the steps that it requests through tests/view.js.
+func runScript(tab context.Context, t *testing.T, file, name string) {
+	type message struct {
+		Action, Text string
+		Failures     []string
+	}
+	const target = "findTarget()"
+	person := browsertest.Attach(tab, t)
+	for {
+		switch m := evaluate[message](tab, t, script(t, "harness.js", "advance", file, name)); m.Action {
+		case "click":
+			person.ClickElement(target)
+		case "clickNow":
+			person.ClickAt(person.Locate(target))
+		case "fill":
+			person.Fill(target, m.Text)
+		case "keys":
+			person.Keys(m.Text)
+		default:
+			for _, failure := range m.Failures {
+				t.Error(failure)
+			}
+			return
+		}
 	}
 }

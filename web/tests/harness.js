@@ -27,7 +27,7 @@ export async function list(file) {
 }
 
 /** Runs one test, and returns its failures. */
-export async function run(file, name) {
+async function run(file, name) {
 	await import("./" + file);
 	try {
 		await tests.get(name).body();
@@ -35,4 +35,23 @@ export async function run(file, name) {
 		failures.push(error?.stack ?? String(error));
 	}
 	return assertions || failures.length ? failures : ["the test asserts nothing"];
+}
+
+/** The next message for TestScripts: a step to perform, or the failures of the finished test. */
+let message;
+let stepDone;
+
+/** Has TestScripts perform a step of view.js. */
+export function askDriver(step) {
+	stepDone = Promise.withResolvers();
+	message.resolve(step);
+	return stepDone.promise;
+}
+
+/** Starts a test, or continues it after a step. Returns the next message. */
+export function advance(file, name) {
+	message = Promise.withResolvers();
+	if (stepDone) stepDone.resolve();
+	else run(file, name).then(failures => message.resolve({ failures }), message.reject);
+	return message.promise;
 }
