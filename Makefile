@@ -1,7 +1,7 @@
 # `make help` lists the targets. docs/development.md explains the test tiers and what each target needs.
 
 # The released commits, oldest first. `make compat` compares with each, and `make bench` with the last.
-RELEASES := 46bf94d 5f59c00 c08d237 571d9c1
+RELEASES := 46bf94d 5f59c00 c08d237 571d9c1 7c49fcf
 RELEASED := $(lastword $(RELEASES))
 
 SEED ?= 1

@@ -11,7 +11,7 @@ import (
 
 // currentOnly lists the measurements that are not repeated with the released build. They measure a baseline, code that is linked
 // into this program, or a feature that the release lacks.
-var currentOnly = []string{limits, postgres, postgresCluster, redis, matcher, large, tradingName}
+var currentOnly = []string{limits, postgres, postgresCluster, redis, matcher, large}
 
 // build is the bench set up for one Pinfold binary.
 type build struct {

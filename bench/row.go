@@ -47,6 +47,7 @@ var table = []Row{
 	{gatewayKilled.untilLive(), atMost(30)},
 	atMostReleased(gatewayKilled.slowestTap(), 1.1),
 	atMostTimes(acceptMedian, 1.5, gamesQRMedian.withTrading()),
+	atMostReleased(acceptMedian, 1.1),
 	{sparesMedian, atMost(50)},
 	atMostTimes(gamesP99.withTrading(), 1.2, gamesP99.onOneServer()),
 	atMostTimes(gamesMemory.withTrading(), 1.2, gamesMemory.onOneServer()),

@@ -169,6 +169,10 @@ func outcome(err error) string {
 // mail sends the invitations that are due.
 func (s *server) mail(t *testing.T) {
 	must(s.operator.StartMailing(t.Context(), nil))(t)
+	s.awaitMailing(t)
+}
+
+func (s *server) awaitMailing(t *testing.T) {
 	eventually(t, "the mailing", func() bool {
 		mailing := must(s.operator.Mailing(t.Context()))(t)
 		if mailing.GetState() == gatewayv1.MailingState_MAILING_STATE_PAUSED {

@@ -18,15 +18,14 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-// savedSMTP has a port below the range that systems assign automatically.
-const savedSMTP = "127.0.0.1:25719"
+// These ports are below the range that systems assign automatically. Use new ones for each release, or its tests wait for the others.
+const savedSMTP, mideventSMTP = "127.0.0.1:25720", "127.0.0.1:25721"
 
 // writeBoard takes over two minutes, because the server waits that long before it mails a notice.
 func writeBoard(t *testing.T, dir string) (want boardResults) {
 	t.Run("record", func(t *testing.T) { // frees the mail server's address afterwards
 		const flags = "--smtp-allow-private"
-		e, smtp := &event{t: t, dir: dir, pins: map[string]*client.Pin{}}, startSavedSMTP(t, savedSMTP)
-		e.Sessions = map[string]client.Kept{}
+		e, smtp := newEvent(t, dir), startSavedSMTP(t, savedSMTP)
 		initEvent(t, dir)
 		e.server = upWithoutBackups(t, dir, flags)
 		want = boardResults{Dir: dir, Sessions: e.Sessions, SMTP: savedSMTP, Staff: e.enrolStaff()}
@@ -129,24 +128,30 @@ func (s *server) saveSetup(t *testing.T, aliases []string) {
 	if changed := s.call(t, s.token, "RulesService/ChangeRules", rules); changed["differences"] == nil || len(changed["differences"].([]any)) == 0 {
 		t.Fatalf("the rules did not change: %v", changed)
 	}
-	save := func(item string, data []byte) *gatewayv1.SaveBrandingResponse {
-		stream := must(gatewayv1.NewBrandingServiceClient(s.operator).SaveBranding(t.Context()))(t)
-		check(t, stream.Send(gatewayv1.SaveBrandingRequest_builder{Item: item}.Build()))
-		for part := range slices.Chunk(data, 32<<10) {
-			check(t, stream.Send(gatewayv1.SaveBrandingRequest_builder{Data: part}.Build()))
-		}
-		return must(stream.CloseAndRecv())(t)
-	}
-	var picture bytes.Buffer
-	check(t, png.Encode(&picture, image.NewPaletted(image.Rect(0, 0, 256, 256), color.Palette{teamColour})))
-	teams := save("teams", encode(t, []object{{"name": pictureTeam, "aliases": aliases}, {"name": "港大学"}})).GetTeams()
-	save("colour", []byte("#7a1f5c"))
+	teams := s.saveBranding(t, "teams", encode(t, []object{{"name": pictureTeam, "aliases": aliases}, {"name": "港大学"}})).GetTeams()
+	s.saveBranding(t, "colour", []byte("#7a1f5c"))
 	for _, item := range []string{"logo", "picture/rowing", "team/" + teams[0].GetId()} {
-		save(item, picture.Bytes())
+		s.saveBranding(t, item, plainPicture(t))
 	}
 	s.do(t, s.token, "MailService/SaveMailMessages", object{"messages": object{
-		"language": "fr", "invitation": object{"subject": savedSubject, "text": "Cher {name},\n\n{link}\n\n金曜日に"},
+		"language": "fr", "invitation": object{"subject": savedSubject, "text": "Cher {name},\n\n{link}\n\n{dates} 金曜日に"},
 	}})
+}
+
+func (s *server) saveBranding(t *testing.T, item string, data []byte) *gatewayv1.SaveBrandingResponse {
+	stream := must(gatewayv1.NewBrandingServiceClient(s.operator).SaveBranding(t.Context()))(t)
+	check(t, stream.Send(gatewayv1.SaveBrandingRequest_builder{Item: item}.Build()))
+	for part := range slices.Chunk(data, 32<<10) {
+		check(t, stream.Send(gatewayv1.SaveBrandingRequest_builder{Data: part}.Build()))
+	}
+	return must(stream.CloseAndRecv())(t)
+}
+
+// plainPicture returns a PNG image in teamColour.
+func plainPicture(t *testing.T) []byte {
+	var picture bytes.Buffer
+	check(t, png.Encode(&picture, image.NewPaletted(image.Rect(0, 0, 256, 256), color.Palette{teamColour})))
+	return picture.Bytes()
 }
 
 // openPoster returns the poster's code.

@@ -37,11 +37,16 @@ func (s *server) checkTeamPicture(t *testing.T, name string) {
 	if i < 0 {
 		t.Fatalf("got the teams %q, want %s with a picture", teams, name)
 	}
-	_, encoded := fetch(t, http.MethodGet, s.url+teams[i].Picture, nil, "")
+	s.checkPicture(t, teams[i].Picture)
+}
+
+// checkPicture checks that the path serves a picture in teamColour.
+func (s *server) checkPicture(t *testing.T, path string) {
+	_, encoded := fetch(t, http.MethodGet, s.url+path, nil, "")
 	picture, _, err := image.Decode(bytes.NewReader(encoded))
 	check(t, err)
 	// The server may compress the picture with loss.
-	compare(t, "team picture", color.Palette(palette.WebSafe).Convert(picture.At(picture.Bounds().Dx()/2, picture.Bounds().Dy()/2)), teamColour)
+	compare(t, path, color.Palette(palette.WebSafe).Convert(picture.At(picture.Bounds().Dx()/2, picture.Bounds().Dy()/2)), teamColour)
 }
 
 // design gives Ada a design with every part, and Ben one with a single part. Gus keeps his default design.

@@ -86,6 +86,7 @@ func relocate(t *testing.T, from, dir string) {
 		path := filepath.Join(dir, "data", name)
 		check(t, os.WriteFile(path, bytes.ReplaceAll(must(os.ReadFile(path))(t), []byte(from), []byte(dir)), 0o600))
 	}
+	relocateOwner(t, from, dir)
 }
 
 // cosigned requests a checkpoint of the same size as the given one.

@@ -26,9 +26,10 @@ type fixture string
 
 // absent lists the fixtures that a release does not have. Any other missing fixture is an error.
 var absent = map[string][]string{
-	"46bf94d": {"event", "journal", "pages", "commands", "pin-commands", "routes", "board", "board-pages", "keepsake"},
-	"5f59c00": {"commands", "pin-commands", "routes", "board", "board-pages", "keepsake"},
-	"c08d237": {"board", "board-pages", "keepsake"},
+	"46bf94d": {"event", "journal", "pages", "commands", "pin-commands", "routes", "board", "board-pages", "keepsake", "midevent", "midevent-pages"},
+	"5f59c00": {"commands", "pin-commands", "routes", "board", "board-pages", "keepsake", "midevent", "midevent-pages"},
+	"c08d237": {"board", "board-pages", "keepsake", "midevent", "midevent-pages"},
+	"571d9c1": {"midevent", "midevent-pages"},
 }
 
 // eachRelease runs test on the named fixture of every release. With -record, it first calls write if the fixture is missing.

@@ -1,4 +1,4 @@
-// Dumps and recreates the pages' database and their localStorage. It uses none of their modules.
+// Dumps and recreates the pages' database, their localStorage and the board's drafts in sessionStorage. It uses none of their modules.
 
 const toBase64 = bytes => btoa(String.fromCharCode(...bytes)), fromBase64 = text => Uint8Array.from(atob(text), c => c.charCodeAt(0));
 
@@ -23,14 +23,16 @@ async function dump() {
 		stores[name] = keys.map((key, i) => [key, values[i]]);
 	}
 	db.close();
-	return JSON.stringify({ name: db.name, version: db.version, stores, local: { ...localStorage } },
+	const session = Object.fromEntries(Object.entries(sessionStorage).filter(([key]) => key.startsWith("pinfold draft ")));
+	return JSON.stringify({ name: db.name, version: db.version, stores, local: { ...localStorage }, session },
 		(_, v) => v instanceof Uint8Array ? { $bytes: toBase64(v) } : v instanceof ArrayBuffer ? { $buffer: toBase64(new Uint8Array(v)) } : v);
 }
 
 /** Recreates the database at its recorded version. */
 async function load(dump) {
-	const { name, version, stores, local = {} } = JSON.parse(dump, (_, v) => v?.$bytes ? fromBase64(v.$bytes) : v?.$buffer ? fromBase64(v.$buffer).buffer : v);
+	const { name, version, stores, local = {}, session = {} } = JSON.parse(dump, (_, v) => v?.$bytes ? fromBase64(v.$bytes) : v?.$buffer ? fromBase64(v.$buffer).buffer : v);
 	for (const [key, value] of Object.entries(local)) localStorage.setItem(key, value);
+	for (const [key, value] of Object.entries(session)) sessionStorage.setItem(key, value);
 	for (const [, value] of Object.values(stores).flat()) {
 		if (value.key?.kty) value.key = await crypto.subtle.importKey("jwk", value.key, "Ed25519", false, ["sign"]);
 	}

@@ -17,6 +17,7 @@ import (
 type keepsakeResults struct {
 	Sessions map[string]client.Kept // Ben's, which the finish ended
 	Reads    []exchange
+	Place    string // whose pin she has, from release 7c49fcf on
 }
 
 const friendNote, waitingNote = "Send the slides 金曜", "Ask about the café"
@@ -31,13 +32,17 @@ func TestBrowserStorageOfKeepsake(t *testing.T) {
 		for _, offline := range []bool{true, false} {
 			b.setOffline(offline)
 			b.open("/?lang=en")
-			b.until(first(".keepsake"))
-			b.until(`(logo => logo.src.startsWith("blob:") && logo.naturalWidth)(document.querySelector(".brand img"))`)
+			b.Wait(first(".keepsake"))
+			b.Wait(`(logo => logo.src.startsWith("blob:") && logo.naturalWidth)(document.querySelector(".brand img"))`)
 			contacts := strings.ReplaceAll(b.download(first(".keepsake .exports .act")), "\r\n ", "")
 			for _, text := range []string{"ben 山田", "ben@example.org", pictureTeam, friendNote, "gus 山田", waitingNote} {
 				if !strings.Contains(contacts, text) {
 					t.Errorf("offline %t: want %q in the contacts:\n%s", offline, text, contacts)
 				}
+			}
+			if want.Place != "" {
+				b.click(first(`[href="#trade"]`))
+				b.Wait(withText(".series .owned", want.Place) + `.innerText.includes("No. 1 of 2")`)
 			}
 		}
 	})
@@ -47,6 +52,7 @@ func writeKeepsake(t *testing.T, dir string) keepsakeResults {
 	s, ctx := up(t, dir).asOrganiser(t, dir), t.Context()
 	defer s.stop()
 	s.saveSetup(t, []string{"NW"})
+	sign, _ := s.saveTrading(t)
 	poster, sessions := s.openPoster(t, 3), map[string]*client.Session{}
 	for _, name := range []string{"ben", "gus"} {
 		sessions[name] = must(s.redeem(t, name, pinOf(name), poster))(t)
@@ -62,6 +68,9 @@ func writeKeepsake(t *testing.T, dir string) keepsakeResults {
 	b.noteOnPin("ben 山田", friendNote)
 	b.noteOnPin("gus 山田", waitingNote)
 	b.stores(`"privateNote":"` + friendNote)
+	b.Wait(`location.hash = "#place=` + sign + `"`)
+	b.click(withText(".reveal button", "Done"))
+	b.Wait(withText(".series .owned", rarePlace))
 	b.stores(`"$buffer"`)
 
 	rules := must(s.operator.Rules(ctx))(t)
@@ -78,7 +87,7 @@ func writeKeepsake(t *testing.T, dir string) keepsakeResults {
 	for _, r := range reads {
 		omit(r.Response, "zone", "mayFinish") // these depend on the clock
 	}
-	return keepsakeResults{e.Sessions, reads}
+	return keepsakeResults{e.Sessions, reads, rarePlace}
 }
 
 // noteOnPin writes a note on the card that a pin on the board opens.
@@ -88,5 +97,5 @@ func (b tab) noteOnPin(name, note string) {
 	b.fill(first(".sheet textarea"), note)
 	b.stores(note)
 	b.click(first(".sheet .close"))
-	b.until("!" + first("dialog"))
+	b.Wait("!" + first("dialog"))
 }

@@ -3,16 +3,9 @@
 package compat
 
 import (
-	"context"
 	"fmt"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
-	"time"
-
-	"github.com/chromedp/cdproto/page"
-	"github.com/chromedp/chromedp"
 
 	"pinfold/client"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
@@ -50,14 +43,14 @@ func TestBrowserStorageOfPages(t *testing.T) {
 	eachRelease(t, "pages", writePages, func(t *testing.T, f fixture, want pagesResults) {
 		dir := f.unpack(t)
 		s := up(t, dir)
-		b := startTab(t, s, fmt.Sprintf(`const now = Date.now; Date.now = () => now() - %d;`, client.Now()-want.Time))
+		b := startTab(t, s, clockAt(want.Time))
 		b.load(dir)
 
 		b.setOffline(true)
 		b.open("/?lang=en#friends")
 		b.contains("ben 山田", "cho 山田")
 		if want.Badge != "" {
-			b.until(first(".switcher [value=list][aria-pressed=true]"))
+			b.Wait(first(".switcher [value=list][aria-pressed=true]"))
 		}
 		b.click(first(".switcher [value=list]"))
 		b.click(withText(".friends summary", "ben 山田"))
@@ -69,22 +62,16 @@ func TestBrowserStorageOfPages(t *testing.T) {
 		b.contains(queuedName, "ada@example.org")
 		b.click(first(`nav [href="#me"]`))
 		if want.Badge != "" {
-			b.until(withText(".unsent", "cho 山田"))
+			b.Wait(withText(".unsent", "cho 山田"))
 			b.click(first(`[href="#me/badge"]`))
-			b.until(withText(".my-badges", want.OwnBadge[len(want.OwnBadge)-6:]))
+			b.Wait(withText(".my-badges", want.OwnBadge[len(want.OwnBadge)-6:]))
 		}
 		b.click(first(`nav [href="#tap"]`))
 		b.contains("dev 山田", "eva 山田")
 
 		b.setOffline(false)
 		b.open("/?lang=en#tap")
-		ask := s.asker(t, want.Sessions)
-		arrives := func(as, method string, request, response object) {
-			t.Helper()
-			eventually(t, fmt.Sprint(as, " ", method, " ", response), func() bool {
-				return len(diff("", ask(query(as, method, request)), decode[any](t, encode(t, response)))) == 0
-			})
-		}
+		arrives := s.awaiter(t, want.Sessions)
 		arrives("ada", "ListFriends", object{"withDetails": true}, object{"friends": []object{{"privateNote": draftNote}, {"privateNote": queuedNote}}})
 		friendOfAda := object{"friends": []object{{
 			"wearer": want.Sessions["ada"].Wearer, "card": object{"name": queuedName, "handles": []object{{"text": "ada@example.org"}}},
@@ -105,11 +92,12 @@ func TestBrowserStorageOfPages(t *testing.T) {
 			arrives("gus", "ListFriends", object{}, friendOfAda)
 		}
 		if want.WaitingNote != "" {
+			ask := s.asker(t, want.Sessions)
 			eventually(t, "the note about Gus", func() bool {
 				return strings.Contains(fmt.Sprint(ask(query("ada", "ListFriends", object{"withDetails": true}))), want.WaitingNote)
 			})
 		}
-		found := must(s.operator.Find(b.ctx, want.Sessions["ada"].Wearer.String()))(t)
+		found := must(s.operator.Find(t.Context(), want.Sessions["ada"].Wearer.String()))(t)
 		compare(t, "sessions", len(found.GetSessions()), 2)
 
 		if len(want.Codes) > 0 {
@@ -118,108 +106,42 @@ func TestBrowserStorageOfPages(t *testing.T) {
 	})
 }
 
+// awaiter returns a function that repeats a call until it has the given response.
+func (s *server) awaiter(t *testing.T, sessions map[string]client.Kept) func(as, method string, request, response object) {
+	ask := s.asker(t, sessions)
+	return func(as, method string, request, response object) {
+		t.Helper()
+		eventually(t, fmt.Sprint(as, " ", method, " ", response), func() bool {
+			return len(diff("", ask(query(as, method, request)), decode[any](t, encode(t, response)))) == 0
+		})
+	}
+}
+
 // finishImport uploads, downloads and erases the invitations that an earlier board stored in the browser.
 func (b tab) finishImport(s *server, codes []string) {
 	t := b.t
 	b.open("/board?lang=en#token=" + s.token)
-	b.until(`document.querySelector("#tabs") && (location.hash = "#desk")`)
+	b.Wait(`document.querySelector("#tabs") && (location.hash = "#desk")`)
 	b.click(withText(".leftover button", "Finish the import"))
 	b.contains(fmt.Sprint("now in the guest list: ", len(codes)))
-	b.until(`URL.createObjectURL = file => (file.text().then(text => window.saved = text), "#")`)
+	b.Wait(`URL.createObjectURL = file => (file.text().then(text => window.saved = text), "#")`)
 	b.click(withText(".leftover button", "Download the links"))
 	for _, code := range codes {
-		b.until(fmt.Sprintf(`window.saved?.includes(%q)`, code))
-		link := gatewayv1.DirectoryLink_builder{Id: invitationIn(t, b, code), Code: code}.Build()
-		stored := must(gatewayv1.NewDirectoryServiceClient(s.operator).CheckLinks(b.ctx, gatewayv1.CheckLinksRequest_builder{Links: []*gatewayv1.DirectoryLink{link}}.Build()))(t)
+		b.Wait(fmt.Sprintf(`window.saved?.includes(%q)`, code))
+		link := gatewayv1.DirectoryLink_builder{Id: invitationIn(b, code), Code: code}.Build()
+		stored := must(gatewayv1.NewDirectoryServiceClient(s.operator).CheckLinks(t.Context(), gatewayv1.CheckLinksRequest_builder{Links: []*gatewayv1.DirectoryLink{link}}.Build()))(t)
 		compare(t, "the guest list has the link", stored.GetLinks()[0].GetStored(), true)
 	}
 	b.click(withText(".leftover button", "Erase this browser"))
 	b.click(withText("dialog button", "Erase"))
-	b.until(`!` + first(".leftover"))
+	b.Wait(`!` + first(".leftover"))
 	for i, code := range codes {
 		must(s.redeem(t, code, seededPin(byte(i)), code))(t)
 	}
 }
 
 // invitationIn returns the id of a code's invitation in the table that the page has saved.
-func invitationIn(t *testing.T, b tab, code string) string {
-	return must(chromedp.Run(b.ctx, chromedp.Evaluate[string](fmt.Sprintf(`saved.split("\n").find(row => row.includes(%q)).trim().split(",").at(-1)`, code))))(t)
+func invitationIn(b tab, code string) (id string) {
+	b.Eval(fmt.Sprintf(`saved.split("\n").find(row => row.includes(%q)).trim().split(",").at(-1)`, code), &id)
+	return id
 }
-
-// tab drives the pages of one server.
-type tab struct {
-	t   *testing.T
-	ctx context.Context //nolint:containedctx // chromedp identifies a tab by its context
-	url string
-}
-
-// offlineSwitch makes API calls fail while sessionStorage has the key "offline". The page's files still load.
-const offlineSwitch = `const send = fetch;
-globalThis.fetch = (url, options) => sessionStorage.offline && options?.method === "POST" ? Promise.reject(new TypeError("offline")) : send(url, options);`
-
-// startTab starts a browser that runs the setup script before each page.
-func startTab(t *testing.T, s *server, setup string) tab {
-	ctx := startBrowser(t, s)
-	must(chromedp.Call(ctx, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: "{" + offlineSwitch + setup + "}"}))(t)
-	return tab{t, ctx, s.url}
-}
-
-// load replaces the browser's storage with the fixture's dump.
-func (b tab) load(dir string) {
-	callScript[bool](b.ctx, b.t, databaseScript, "load", string(must(os.ReadFile(filepath.Join(dir, "indexeddb.json")))(b.t)))
-}
-
-// download presses a button, and returns the text of the file that the page offers.
-func (b tab) download(button string) string {
-	b.t.Helper()
-	b.until(`HTMLAnchorElement.prototype.click = function () { window.saved = files.get(this.href); }`)
-	b.until(`(create => (window.files = new Map(), URL.createObjectURL = file => (url => (files.set(url, file), url))(create(file))))(URL.createObjectURL)`)
-	b.click(button)
-	b.until(`window.saved`)
-	return callScript[string](b.ctx, b.t, "", "saved.text", nil)
-}
-
-func (b tab) setOffline(offline bool) {
-	b.until(fmt.Sprintf(`%t ? sessionStorage.offline = "yes" : delete sessionStorage.offline`, offline))
-}
-
-// open loads a new document, even if only the fragment differs.
-func (b tab) open(path string) {
-	b.t.Helper()
-	check(b.t, chromedp.Do(b.ctx, chromedp.Navigate(b.url+"/check"), chromedp.Navigate(b.url+path)))
-}
-
-// until waits for an expression to be truthy. The page may reload in the meantime.
-func (b tab) until(expression string) {
-	b.t.Helper()
-	for poll, deadline := time.Tick(20*time.Millisecond), time.Now().Add(timeout); ; <-poll {
-		done, err := chromedp.Run(b.ctx, chromedp.Evaluate[bool]("!!("+expression+")"))
-		if done {
-			return
-		}
-		if time.Now().After(deadline) {
-			text, _ := chromedp.Run(b.ctx, chromedp.Evaluate[string]("document.body.innerText"))
-			b.t.Fatalf("timed out waiting for %s: %v; the page shows:\n%s", expression, err, text)
-		}
-	}
-}
-
-// contains waits until each text is in the document or in one of its fields.
-func (b tab) contains(texts ...string) {
-	b.t.Helper()
-	for _, text := range texts {
-		b.until(fmt.Sprintf(`[...document.querySelectorAll("body, input, textarea")].some(e => (e.value ?? e.textContent).includes(%q))`, text))
-	}
-}
-
-func (b tab) click(element string) {
-	b.t.Helper()
-	b.until(fmt.Sprintf(`(e => (e?.click(), e))(%s)`, element))
-}
-
-// withText returns an expression for the first visible element that matches the selector and contains the text.
-func withText(selector, text string) string {
-	return fmt.Sprintf(`[...document.querySelectorAll(%q)].find(e => e.checkVisibility() && e.ariaDisabled !== "true" && e.textContent.includes(%q))`, selector, text)
-}
-
-func first(selector string) string { return withText(selector, "") }

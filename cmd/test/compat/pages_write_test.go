@@ -34,12 +34,7 @@ func writePages(t *testing.T, dir string) pagesResults {
 	want.Badge = badgeOf(t, sessions["gus"])
 	b := startTab(t, s, databaseScript+"allowKeyExport();")
 	b.join(must(s.operator.PinCode(ctx, 0))(t))
-	b.click(first(`nav [href="#me"]`))
-	b.click(first(`[href="#me/devices"]`))
-	b.click(withText("button", "Add a device"))
-	b.until(deviceCode)
-	code := callScript[string](b.ctx, t, "const code = () => "+deviceCode, "code", nil)
-	want.Sessions["ada"] = must(s.redeem(t, "ada", pinOf("ada"), must(client.ParseCode(code))(t)))(t).Kept()
+	want.Sessions["ada"] = b.addDevice(s)
 	want.OwnBadge = badgeOf(t, s.Resume(seededApp("ada"), want.Sessions["ada"]))
 	b.open("/?lang=en")
 	b.stores(want.OwnBadge)
@@ -49,7 +44,7 @@ func writePages(t *testing.T, dir string) pagesResults {
 		b.stores(name + "@example.org")
 	}
 	b.connect("eva", "eva 山田")
-	offer := must(client.ParseOffer(callScript[string](b.ctx, t, pageHelpers, "offer", nil)))(t)
+	offer := must(client.ParseOffer(callScript[string](b, pageHelpers, "offer", nil)))(t)
 	must(sessions["dev"].Deliver(ctx, must(pinOf("dev").Connect(offer, client.Now()))(t)))(t)
 	b.stores("dev 山田")
 	eventually(t, "the delivery", func() bool { return !strings.Contains(b.stores(""), `["held",`) })
@@ -73,20 +68,30 @@ func (b tab) join(code string) {
 	b.click(first(".introduction .act"))
 }
 
-const deviceCode = `document.querySelector("dialog code").textContent`
+// addDevice returns a second session of Ada's account. It leaves a dialog open.
+func (b tab) addDevice(s *server) client.Kept {
+	const shown = `document.querySelector("dialog code").textContent`
+	b.click(first(`nav [href="#me"]`))
+	b.click(first(`[href="#me/devices"]`))
+	b.click(withText("button", "Add a device"))
+	b.Wait(shown)
+	var code string
+	b.Eval(shown, &code)
+	return must(s.redeem(b.t, "ada", pinOf("ada"), must(client.ParseCode(code))(b.t)))(b.t).Kept()
+}
 
 func (b tab) scanBadge(id string) {
-	b.until(fmt.Sprintf(`location.hash = "#badge=%s"`, id))
+	b.Wait(fmt.Sprintf(`location.hash = "#badge=%s"`, id))
 	b.click(first(".connect .act"))
 	b.stores(id)
-	b.until(`location.hash === "#tap"`)
+	b.Wait(`location.hash === "#tap"`)
 }
 
 // design chooses another shape and metal than the default ones, and returns the queued design.
 func (b tab) design() object {
-	b.until(`location.hash = "#design"`)
+	b.Wait(`location.hash = "#design"`)
 	for _, part := range []string{"shape", "metal"} {
-		b.click(fmt.Sprintf(`document.querySelector("[name=%s]:not(:checked)")`, part))
+		b.click(first(fmt.Sprintf("label:has([name=%s]:not(:checked))", part)))
 	}
 	b.click(withText("button", "Wear it"))
 	queued := regexp.MustCompile(`SetDesign","request":\{"design":(\{.*?\})`).FindStringSubmatch(b.stores("CollectionService/SetDesign"))
@@ -106,42 +111,27 @@ func (b tab) workOffline() string {
 	b.stores("friends layout")
 	b.click(withText(".friends summary", "cho 山田"))
 	b.click(withText(".friends details", "cho 山田") + `.querySelector(".report")`)
-	b.fill(first(".complaint select"), "COMPLAINT_KIND_SPAM")
+	b.choose(first(".complaint select"), "COMPLAINT_KIND_SPAM")
 	b.fill(first(".complaint textarea"), queuedComplaint)
 	b.click(withText("dialog button", "Send complaint"))
 	b.stores(queuedComplaint)
 	b.click(withText("dialog button", "Close"))
 	write := func(name, note string) {
-		b.until(withText(".friends details", name) + `.open = true`)
+		b.click(withText(".friends summary", name))
 		b.fill(withText(".friends details", name)+`.querySelector("textarea")`, note)
 	}
 	write("ben 山田", queuedNote)
 	b.stores("NoteService/SetNote")
-	b.until(`globalThis.setTimeout = () => 0`) // the next note stays a draft
+	b.Wait(`globalThis.setTimeout = () => 0`) // the next note stays a draft
 	write("cho 山田", draftNote)
 	return b.stores(draftNote)
 }
 
 // connect opens a person's offer, waits for the preview and presses Connect.
 func (b tab) connect(name, preview string) {
-	b.until(first("nav a"))
-	b.until(fmt.Sprintf(`location.hash = "#tap=%s"`, pinOf(name).Offer(client.Now())))
-	b.until(withText(".connect .who", preview))
+	b.Wait(first("nav a"))
+	b.Wait(fmt.Sprintf(`location.hash = "#tap=%s"`, pinOf(name).Offer(client.Now())))
+	b.Wait(withText(".connect .who", preview))
 	b.click(first(".connect .act"))
-	b.until(`location.hash === "#tap"`)
-}
-
-func (b tab) fill(element, text string) {
-	b.t.Helper()
-	b.until(fmt.Sprintf(`Object.assign(%s, { value: %q }).dispatchEvent(new Event("input", { bubbles: true }))`, element, text))
-}
-
-// stores returns a dump of the database once it contains the text.
-func (b tab) stores(text string) (dump string) {
-	b.t.Helper()
-	eventually(b.t, text+" in the database", func() bool {
-		dump = callScript[string](b.ctx, b.t, databaseScript, "dump", nil)
-		return strings.Contains(dump, text)
-	})
-	return dump
+	b.Wait(`location.hash === "#tap"`)
 }

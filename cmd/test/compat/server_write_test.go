@@ -74,6 +74,9 @@ func writeServer(t *testing.T, dir string) serverResults {
 	restore(t, dir, "restored/data")
 	e.server = up(t, restored)
 	e.Restored = e.record(e.stateQueries())
+	for _, r := range e.Restored {
+		omit(r.Response, "blockedMs") // a block from the withdrawals gets the time of the restore
+	}
 	e.stop()
 	return e.serverResults
 }

@@ -50,9 +50,9 @@ func TestGames(t *testing.T) {
 	})
 
 	g.step("pair the pins", 0, func() { check(t, g.people.LetIn(t.Context())) })
+	g.step("turn trading on", 0, g.turnTradingOn)
 	g.step("first backup, on the last release", 1, g.backUp)
 	g.step("rolling upgrade", 3, g.upgrade)
-	g.step("turn trading on", 0, g.turnTradingOn)
 	g.step("no failure", 2, nil)
 	g.step("kill a gateway", 2, func() { g.kill("gateway-1") })
 	g.step("kill each NATS server in turn", 3, func() { g.kill("nats-1", "nats-2", "nats-3") })
