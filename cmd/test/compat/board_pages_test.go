@@ -71,14 +71,14 @@ func TestBrowserStorageOfBoard(t *testing.T) {
 
 		next := shortTempDir(t)
 		s = up(t, next).asOrganiser(t, next)
-		b.url = serveWithScript(t, s, "")
+		b.url = s.url
 		b.open("/board?lang=en#token=" + s.token)
 		b.Wait(openRules)
 		b.loadSetup(dir)
 		if want.Editions != nil {
-			b.click(withText("dialog label", "trading"))
+			b.ClickElement(withText("dialog label", "trading"))
 		}
-		b.click(withText("dialog button", "Replace the set-up"))
+		b.ClickElement(withText("dialog button", "Replace the set-up"))
 		b.contains("The set-up is loaded.")
 		s.replay(t, nil, want.Setup)
 		s.checkTeamPicture(t, pictureTeam)
@@ -106,16 +106,16 @@ func writeBoardPages(t *testing.T, dir string) (want boardPagesResults) {
 	b := startTab(t, s, databaseScript+"allowKeyExport();")
 	link := decode[struct{ Link string }](t, run(t, dir, "admin staff-link --data data --public-url "+s.url+" --output json")).Link
 	b.open("/board?lang=en" + mailedCode.FindString(link))
-	b.click(withText("button", "Sign in on this browser"))
+	b.ClickElement(withText("button", "Sign in on this browser"))
 	b.showGoal("4321")
 	check(t, os.WriteFile(filepath.Join(dir, "setup.json"), []byte(b.download(withText("button", "Download the set-up"))), 0o600))
 	b.failCalls("SaveTrading")
 	b.loadSetup(dir)
-	b.click(withText("dialog button", "Replace the set-up"))
+	b.ClickElement(withText("dialog button", "Replace the set-up"))
 	b.Wait(withText("p", "setup.json"))
 	b.setOffline(false)
 
-	b.fill(fieldWith("4321"), draftGoal)
+	b.Fill(fieldWith("4321"), draftGoal)
 	want.TheirGoal = "5432"
 	rules := s.call(t, s.token, "RulesService/GetRulesForm", object{})
 	rules["form"].(object)["stepGoal"] = want.TheirGoal
@@ -143,7 +143,7 @@ func (b tab) showForm(d draft) {
 	b.t.Helper()
 	b.Wait(fmt.Sprintf(`location.hash = %q`, d.page))
 	if d.opener != "" {
-		b.click(d.opener)
+		b.ClickElement(d.opener)
 	}
 	b.unfold(fmt.Sprintf(`document.querySelector(%q)`, d.field))
 }
@@ -163,6 +163,6 @@ func (b tab) unfold(field string) {
 	summary := field + `.closest("details:not([open])")?.firstElementChild`
 	var folded bool
 	if b.Eval("!!"+summary, &folded); folded {
-		b.click(summary)
+		b.ClickElement(summary)
 	}
 }

@@ -41,7 +41,7 @@ func TestBrowserStorageOfKeepsake(t *testing.T) {
 				}
 			}
 			if want.Place != "" {
-				b.click(first(`[href="#trade"]`))
+				b.ClickElement(first(`[href="#trade"]`))
 				b.Wait(withText(".series .owned", want.Place) + `.innerText.includes("No. 1 of 2")`)
 			}
 		}
@@ -69,7 +69,7 @@ func writeKeepsake(t *testing.T, dir string) keepsakeResults {
 	b.noteOnPin("gus 山田", waitingNote)
 	b.stores(`"privateNote":"` + friendNote)
 	b.Wait(`location.hash = "#place=` + sign + `"`)
-	b.click(withText(".reveal button", "Done"))
+	b.ClickElement(withText(".reveal button", "Done"))
 	b.Wait(withText(".series .owned", rarePlace))
 	b.stores(`"$buffer"`)
 
@@ -92,10 +92,10 @@ func writeKeepsake(t *testing.T, dir string) keepsakeResults {
 
 // noteOnPin writes a note on the card that a pin on the board opens.
 func (b tab) noteOnPin(name, note string) {
-	b.click(first(`nav [href="#friends"]`))
-	b.click(withText(".pinboard button", strings.Fields(name)[0]))
-	b.fill(first(".sheet textarea"), note)
+	b.ClickElement(first(`nav [href="#friends"]`))
+	b.ClickElement(withText(".pinboard button", strings.Fields(name)[0]))
+	b.Fill(first(".sheet textarea"), note)
 	b.stores(note)
-	b.click(first(".sheet .close"))
+	b.ClickElement(first(".sheet .close"))
 	b.Wait("!" + first("dialog"))
 }

@@ -45,24 +45,24 @@ func TestBrowserStorageOfMidevent(t *testing.T) {
 		b.Wait(withText(".series .locked", rarePlace))
 		b.Wait(withText("#announcement", unreadAnnouncement))
 		b.lacks(withText("#announcement", "more"))
-		b.click(first("#announcement a"))
+		b.ClickElement(first("#announcement a"))
 		b.Wait(withText(".announcements", readAnnouncement))
-		b.click(first(`nav [href="#friends"]`))
-		b.click(withText(".pinboard button", "gus"))
+		b.ClickElement(first(`nav [href="#friends"]`))
+		b.ClickElement(withText(".pinboard button", "gus"))
 		b.Wait(fieldWith(waitingNote))
 		b.lacks(withText(".pinboard button", "hal"))
-		b.click(first(".sheet .close"))
+		b.ClickElement(first(".sheet .close"))
 		b.openCard()
 		b.Wait(fmt.Sprintf("%s.control.checked === %t", showName, want.Named))
 
 		b.setOffline(false)
 		b.open("/?lang=en#trade")
 		b.Wait(withText(".reveal", rarePlace) + `.textContent.includes("No. 1 of 2")`)
-		b.click(withText(".reveal button", "Done"))
-		b.click(first(".packs .act"))
+		b.ClickElement(withText(".reveal button", "Done"))
+		b.ClickElement(first(".packs .act"))
 		b.Wait(withText(".reveal li", "No. 1") + `.textContent.includes("New")`) // the next pack would begin with No. 5
-		b.click(withText(".reveal button", "Done"))
-		b.click(withText(".trade-received button", "Accept"))
+		b.ClickElement(withText(".reveal button", "Done"))
+		b.ClickElement(withText(".trade-received button", "Accept"))
 		b.Wait(withText(".series .owned", openPlace) + `.innerText.includes("×3")`)
 
 		arrives := s.awaiter(t, want.Sessions)
@@ -74,8 +74,8 @@ func TestBrowserStorageOfMidevent(t *testing.T) {
 }
 
 func (b tab) openCard() {
-	b.click(first(`nav [href="#me"]`))
-	b.click(first(`[href="#me/card"]`))
+	b.ClickElement(first(`nav [href="#me"]`))
+	b.ClickElement(first(`[href="#me/card"]`))
 }
 
 func writeMideventPages(t *testing.T, dir string) mideventPagesResults {
@@ -105,13 +105,13 @@ func writeMideventPages(t *testing.T, dir string) mideventPagesResults {
 	b.noteOnPin("gus 山田", waitingNote)
 	b.stores(`"note":"` + waitingNote)
 	e.announce(object{"text": readAnnouncement})
-	b.click(first("#announcement .close"))
+	b.ClickElement(first("#announcement .close"))
 
-	b.click(first(`nav [href="#trade"]`))
+	b.ClickElement(first(`nav [href="#trade"]`))
 	b.failCalls("OpenPack")
-	b.click(first(".packs .act"))
+	b.ClickElement(first(".packs .act"))
 	b.stores("opening pack")
-	b.click(withText(".reveal button", "Done"))
+	b.ClickElement(withText(".reveal button", "Done"))
 	e.callAs("ada", "TradingService/OpenPack", object{"pack": 1}) // as if only the response had been lost
 	offerGift := func(name string) any {
 		gift := e.callAs(name, "TradingService/VisitPlace", object{"code": open})
@@ -119,8 +119,8 @@ func writeMideventPages(t *testing.T, dir string) mideventPagesResults {
 		return e.callAs(name, "TradingService/MakeOffer", object{"friend": e.Sessions["ada"].Wearer, "copy": gift})["id"]
 	}
 	e.callAs("ada", "TradingService/AnswerOffer", object{"offer": offerGift("ben"), "accept": true})
-	b.click(withText(".trade-done button", "Done"))
-	b.click(first(`nav [href="#friends"]`))
+	b.ClickElement(withText(".trade-done button", "Done"))
+	b.ClickElement(first(`nav [href="#friends"]`))
 	b.Wait(withText(".pinboard button", "hal"))
 	e.callAs("ada", "TradingService/AnswerOffer", object{"offer": offerGift("cho"), "accept": true})
 	b.stores(fmt.Sprintf(`"id":%q`, offerGift("dev")))
@@ -130,11 +130,11 @@ func writeMideventPages(t *testing.T, dir string) mideventPagesResults {
 
 	want := mideventPagesResults{Sessions: e.Sessions}
 	b.setOffline(true)
-	b.click(withText(".pinboard button", "hal"))
-	b.click(withText(".sheet button", "Dismiss"))
+	b.ClickElement(withText(".pinboard button", "hal"))
+	b.ClickElement(withText(".sheet button", "Dismiss"))
 	b.stores("DismissScan")
 	b.openCard()
-	b.click(showName)
+	b.ClickElement(showName)
 	b.stores(`"namedSync":"pending"`)
 	b.Eval(showName+".control.checked", &want.Named)
 	b.Wait(fmt.Sprintf(`location.hash = "#place=%s"`, rare))

@@ -52,21 +52,21 @@ func TestBrowserStorageOfPages(t *testing.T) {
 		if want.Badge != "" {
 			b.Wait(first(".switcher [value=list][aria-pressed=true]"))
 		}
-		b.click(first(".switcher [value=list]"))
-		b.click(withText(".friends summary", "ben 山田"))
+		b.ClickElement(first(".switcher [value=list]"))
+		b.ClickElement(withText(".friends summary", "ben 山田"))
 		b.contains("ben@example.org", queuedNote)
-		b.click(withText(".friends summary", "cho 山田"))
+		b.ClickElement(withText(".friends summary", "cho 山田"))
 		b.contains("cho@example.org", draftNote)
-		b.click(first(`nav [href="#me"]`))
-		b.click(first(`[href="#me/card"]`))
+		b.ClickElement(first(`nav [href="#me"]`))
+		b.ClickElement(first(`[href="#me/card"]`))
 		b.contains(queuedName, "ada@example.org")
-		b.click(first(`nav [href="#me"]`))
+		b.ClickElement(first(`nav [href="#me"]`))
 		if want.Badge != "" {
 			b.Wait(withText(".unsent", "cho 山田"))
-			b.click(first(`[href="#me/badge"]`))
+			b.ClickElement(first(`[href="#me/badge"]`))
 			b.Wait(withText(".my-badges", want.OwnBadge[len(want.OwnBadge)-6:]))
 		}
-		b.click(first(`nav [href="#tap"]`))
+		b.ClickElement(first(`nav [href="#tap"]`))
 		b.contains("dev 山田", "eva 山田")
 
 		b.setOffline(false)
@@ -77,7 +77,7 @@ func TestBrowserStorageOfPages(t *testing.T) {
 			"wearer": want.Sessions["ada"].Wearer, "card": object{"name": queuedName, "handles": []object{{"text": "ada@example.org"}}},
 		}}}
 		arrives("ben", "ListFriends", object{}, friendOfAda)
-		b.click(withText("button", "Accept"))
+		b.ClickElement(withText("button", "Accept"))
 		arrives("dev", "ListFriends", object{}, friendOfAda)
 		for _, name := range []string{"eva", "fay"} {
 			acceptRequest(t, s.Resume(seededApp(name), want.Sessions[name]), pinOf(name).Accept)
@@ -122,18 +122,18 @@ func (b tab) finishImport(s *server, codes []string) {
 	t := b.t
 	b.open("/board?lang=en#token=" + s.token)
 	b.Wait(`document.querySelector("#tabs") && (location.hash = "#desk")`)
-	b.click(withText(".leftover button", "Finish the import"))
+	b.ClickElement(withText(".leftover button", "Finish the import"))
 	b.contains(fmt.Sprint("now in the guest list: ", len(codes)))
 	b.Wait(`URL.createObjectURL = file => (file.text().then(text => window.saved = text), "#")`)
-	b.click(withText(".leftover button", "Download the links"))
+	b.ClickElement(withText(".leftover button", "Download the links"))
 	for _, code := range codes {
 		b.Wait(fmt.Sprintf(`window.saved?.includes(%q)`, code))
 		link := gatewayv1.DirectoryLink_builder{Id: invitationIn(b, code), Code: code}.Build()
 		stored := must(gatewayv1.NewDirectoryServiceClient(s.operator).CheckLinks(t.Context(), gatewayv1.CheckLinksRequest_builder{Links: []*gatewayv1.DirectoryLink{link}}.Build()))(t)
 		compare(t, "the guest list has the link", stored.GetLinks()[0].GetStored(), true)
 	}
-	b.click(withText(".leftover button", "Erase this browser"))
-	b.click(withText("dialog button", "Erase"))
+	b.ClickElement(withText(".leftover button", "Erase this browser"))
+	b.ClickElement(withText("dialog button", "Erase"))
 	b.Wait(`!` + first(".leftover"))
 	for i, code := range codes {
 		must(s.redeem(t, code, seededPin(byte(i)), code))(t)

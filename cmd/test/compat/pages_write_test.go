@@ -52,7 +52,7 @@ func writePages(t *testing.T, dir string) pagesResults {
 	b.setOffline(true)
 	b.scanBadge(want.Badge)
 	want.WaitingNote = waitingNote
-	b.fill(first(".meeting textarea"), waitingNote)
+	b.Fill(first(".meeting textarea"), waitingNote)
 	b.stores(waitingNote)
 	want.Design = b.design()
 	check(t, os.WriteFile(filepath.Join(dir, "indexeddb.json"), []byte(b.workOffline()), 0o600))
@@ -62,18 +62,18 @@ func writePages(t *testing.T, dir string) pagesResults {
 
 func (b tab) join(code string) {
 	b.open("/?lang=en#pin=" + code)
-	b.click(withText("button", "Join"))
-	b.fill(first("[name=name]"), "Ada")
-	b.fill(first("[name=contact]"), "ada@example.org")
-	b.click(first(".introduction .act"))
+	b.ClickElement(withText("button", "Join"))
+	b.Fill(first("[name=name]"), "Ada")
+	b.Fill(first("[name=contact]"), "ada@example.org")
+	b.ClickElement(first(".introduction .act"))
 }
 
 // addDevice returns a second session of Ada's account. It leaves a dialog open.
 func (b tab) addDevice(s *server) client.Kept {
 	const shown = `document.querySelector("dialog code").textContent`
-	b.click(first(`nav [href="#me"]`))
-	b.click(first(`[href="#me/devices"]`))
-	b.click(withText("button", "Add a device"))
+	b.ClickElement(first(`nav [href="#me"]`))
+	b.ClickElement(first(`[href="#me/devices"]`))
+	b.ClickElement(withText("button", "Add a device"))
 	b.Wait(shown)
 	var code string
 	b.Eval(shown, &code)
@@ -82,7 +82,7 @@ func (b tab) addDevice(s *server) client.Kept {
 
 func (b tab) scanBadge(id string) {
 	b.Wait(fmt.Sprintf(`location.hash = "#badge=%s"`, id))
-	b.click(first(".connect .act"))
+	b.ClickElement(first(".connect .act"))
 	b.stores(id)
 	b.Wait(`location.hash === "#tap"`)
 }
@@ -91,9 +91,9 @@ func (b tab) scanBadge(id string) {
 func (b tab) design() object {
 	b.Wait(`location.hash = "#design"`)
 	for _, part := range []string{"shape", "metal"} {
-		b.click(first(fmt.Sprintf("label:has([name=%s]:not(:checked))", part)))
+		b.ClickElement(first(fmt.Sprintf("label:has([name=%s]:not(:checked))", part)))
 	}
-	b.click(withText("button", "Wear it"))
+	b.ClickElement(withText("button", "Wear it"))
 	queued := regexp.MustCompile(`SetDesign","request":\{"design":(\{.*?\})`).FindStringSubmatch(b.stores("CollectionService/SetDesign"))
 	return decode[object](b.t, []byte(queued[1]))
 }
@@ -101,24 +101,24 @@ func (b tab) design() object {
 // workOffline queues a tap, a card, a complaint and a note, begins another note, and returns the dump.
 func (b tab) workOffline() string {
 	b.connect("fay", "")
-	b.click(first(`nav [href="#me"]`))
-	b.click(first(`[href="#me/card"]`))
-	b.fill(first(".card [autocomplete=name]"), queuedName)
-	b.click(first(".card .act"))
+	b.ClickElement(first(`nav [href="#me"]`))
+	b.ClickElement(first(`[href="#me/card"]`))
+	b.Fill(first(".card [autocomplete=name]"), queuedName)
+	b.ClickElement(first(".card .act"))
 	b.stores(queuedName)
-	b.click(first(`nav [href="#friends"]`))
-	b.click(first(".switcher [value=list]"))
+	b.ClickElement(first(`nav [href="#friends"]`))
+	b.ClickElement(first(".switcher [value=list]"))
 	b.stores("friends layout")
-	b.click(withText(".friends summary", "cho 山田"))
-	b.click(withText(".friends details", "cho 山田") + `.querySelector(".report")`)
-	b.choose(first(".complaint select"), "COMPLAINT_KIND_SPAM")
-	b.fill(first(".complaint textarea"), queuedComplaint)
-	b.click(withText("dialog button", "Send complaint"))
+	b.ClickElement(withText(".friends summary", "cho 山田"))
+	b.ClickElement(withText(".friends details", "cho 山田") + `.querySelector(".report")`)
+	b.Fill(first(".complaint select"), "COMPLAINT_KIND_SPAM")
+	b.Fill(first(".complaint textarea"), queuedComplaint)
+	b.ClickElement(withText("dialog button", "Send complaint"))
 	b.stores(queuedComplaint)
-	b.click(withText("dialog button", "Close"))
+	b.ClickElement(withText("dialog button", "Close"))
 	write := func(name, note string) {
-		b.click(withText(".friends summary", name))
-		b.fill(withText(".friends details", name)+`.querySelector("textarea")`, note)
+		b.ClickElement(withText(".friends summary", name))
+		b.Fill(withText(".friends details", name)+`.querySelector("textarea")`, note)
 	}
 	write("ben 山田", queuedNote)
 	b.stores("NoteService/SetNote")
@@ -132,6 +132,6 @@ func (b tab) connect(name, preview string) {
 	b.Wait(first("nav a"))
 	b.Wait(fmt.Sprintf(`location.hash = "#tap=%s"`, pinOf(name).Offer(client.Now())))
 	b.Wait(withText(".connect .who", preview))
-	b.click(first(".connect .act"))
+	b.ClickElement(first(".connect .act"))
 	b.Wait(`location.hash === "#tap"`)
 }

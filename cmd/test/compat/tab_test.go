@@ -3,18 +3,15 @@
 package compat
 
 import (
-	"bytes"
+	"context"
 	"fmt"
-	"io"
-	"log"
-	"net/http"
-	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/chromedp/cdproto/page"
+	"github.com/chromedp/chromedp"
 
 	"pinfold/client"
 	"pinfold/internal/testkit/browsertest"
@@ -24,6 +21,7 @@ import (
 type tab struct {
 	*browsertest.Browser
 	t   *testing.T
+	ctx context.Context //nolint:containedctx // chromedp identifies a tab by its context
 	url string
 }
 
@@ -39,53 +37,13 @@ func clockAt(recorded client.UnixMilli) string {
 
 // startTab starts a browser that runs the setup script before each page. It opens a page that does not use IndexedDB.
 func startTab(t *testing.T, s *server, setup string) tab {
-	origin := serveWithScript(t, s, setup)
-	b := tab{browsertest.Start(t, browsertest.Chromium), t, origin}
+	ctx, cancel := browsertest.NewTab(t.Context(), t, browsertest.WithChromium(chromedp.WSURLReadTimeout(timeout)))
+	t.Cleanup(cancel)
+	must(chromedp.Call(ctx, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: "{" + networkSwitch + setup + "}"}))(t)
+	b := tab{browsertest.Attach(ctx, t), t, ctx, s.url}
+	b.Resize(390, 844)
 	b.open("/check")
 	return b
-}
-
-// serveWithScript starts a proxy that adds a script to the server's pages, and returns its URL.
-func serveWithScript(t *testing.T, s *server, setup string) string {
-	backend := must(url.Parse(s.url))(t)
-	mux := http.NewServeMux()
-	mux.HandleFunc("/compat.js", func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set("Content-Type", "text/javascript")
-		fmt.Fprint(w, "{", networkSwitch, setup, "}")
-	})
-	mux.Handle("/", &httputil.ReverseProxy{
-		Rewrite: func(r *httputil.ProxyRequest) {
-			r.SetURL(backend)
-			r.Out.Host = r.In.Host
-			r.Out.Header.Set("Accept-Encoding", "identity")
-		},
-		ModifyResponse: insertScript,
-		ErrorLog:       log.New(io.Discard, "", 0), // each navigation cancels requests
-	})
-	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		// Read the body first, or a quick response closes it while the proxy still reads it.
-		body, err := io.ReadAll(r.Body)
-		if err != nil {
-			http.Error(w, err.Error(), http.StatusBadRequest)
-			return
-		}
-		r.Body = io.NopCloser(bytes.NewReader(body))
-		mux.ServeHTTP(w, r)
-	}))
-	t.Cleanup(proxy.Close)
-	return proxy.URL
-}
-
-func insertScript(r *http.Response) error {
-	if !strings.HasPrefix(r.Header.Get("Content-Type"), "text/html") {
-		return nil
-	}
-	defer r.Body.Close()
-	page, err := io.ReadAll(r.Body)
-	page = bytes.Replace(page, []byte("<script"), []byte(`<script src="/compat.js"></script><script`), 1)
-	r.Body = io.NopCloser(bytes.NewReader(page))
-	r.Header.Del("Content-Length")
-	return err
 }
 
 // callScript calls a function that the source defines.
@@ -115,21 +73,17 @@ func (b tab) download(button string) string {
 	b.t.Helper()
 	b.Wait(`HTMLAnchorElement.prototype.click = function () { window.saved = files.get(this.href); }`)
 	b.Wait(`(create => (window.files = new Map(), URL.createObjectURL = file => (url => (files.set(url, file), url))(create(file))))(URL.createObjectURL)`)
-	b.click(button)
+	b.ClickElement(button)
 	b.Wait(`window.saved`)
 	return callScript[string](b, "", "saved.text", nil)
 }
 
-// upload gives a text file to a file input, as the system's file dialog would.
+// upload gives a file to a file input, as the system's file dialog would.
 func (b tab) upload(selector, path string) {
 	b.t.Helper()
-	const choose = `function choose({ selector, name, text }) {
-		const input = document.querySelector(selector), chosen = new DataTransfer();
-		chosen.items.add(new File([text], name));
-		input.files = chosen.files;
-		for (const type of ["input", "change"]) input.dispatchEvent(new Event(type, { bubbles: true }));
-	}`
-	callScript[any](b, choose, "choose", object{"selector": selector, "name": filepath.Base(path), "text": string(must(os.ReadFile(path))(b.t))})
+	ctx, cancel := context.WithTimeout(b.ctx, timeout)
+	defer cancel()
+	check(b.t, chromedp.Do(ctx, chromedp.SetUploadFiles(selector, []string{path})))
 }
 
 // failCalls fails the API calls whose URL contains the text, also after a reload. An empty text fails none.
@@ -164,38 +118,6 @@ func (b tab) lacks(element string) {
 	if b.Eval("!!"+element, &found); found {
 		b.t.Errorf("the page shows %s", element)
 	}
-}
-
-func (b tab) click(element string) {
-	b.t.Helper()
-	b.Click(b.selectorOf(element))
-}
-
-func (b tab) fill(element, text string) {
-	b.t.Helper()
-	b.Type(b.selectorOf(element), text)
-}
-
-// choose selects an option. The list that a select element opens is outside the page, so the mouse cannot reach it.
-func (b tab) choose(element, value string) {
-	b.t.Helper()
-	b.Wait(fmt.Sprintf(`["input", "change"].every(type => Object.assign(%s, { value: %q }).dispatchEvent(new Event(type, { bubbles: true })))`, element, value))
-}
-
-// selectorOf waits for an element and marks it, because CSS cannot select by text. The mark follows redraws until the next call.
-func (b tab) selectorOf(element string) string {
-	b.t.Helper()
-	b.Wait(`(() => {
-		function mark() {
-			const target = ` + element + `;
-			for (const old of document.querySelectorAll("[data-compat]")) old.toggleAttribute("data-compat", old === target);
-			return target?.toggleAttribute("data-compat", true);
-		}
-		clearInterval(window.marking);
-		window.marking = setInterval(mark, 50);
-		return mark();
-	})()`)
-	return "[data-compat]"
 }
 
 // withText returns an expression for the first visible element that matches the selector and contains the text.
