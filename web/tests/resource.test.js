@@ -93,3 +93,11 @@ test("a save does not change another key's value", async () => {
 	response.resolve("Ana Silva");
 	equal([await saved, resource.value], ["Ana Silva", "Ben"]);
 });
+
+test("a write does not wait for an earlier save's reload", async () => {
+	const { resource, requests } = scripted();
+	const saves = [resource.save(async () => "first"), resource.save(async () => "second")];
+	await nextTask();
+	requests[1].resolve("both");
+	equal([await Promise.all(saves), resource.value], [["first", "second"], "both"]);
+});

@@ -1,5 +1,6 @@
 /** Drawing. A view describes the screen for the current state, and each redraw patches the DOM to match. See docs/web-pages.md. */
 
+import "../polyfill.js";
 import { Part } from "./patch.js";
 import { guardPresses, pressEnded } from "./press.js";
 
@@ -159,9 +160,9 @@ const ancestry = element => element instanceof HTMLElement && element !== docume
 /** A screen reader announces these by their role or name. It would read out all the text of a plain element. */
 const containers = "ul, ol, menu, table, form, fieldset, dialog, main, [aria-label], [aria-labelledby]";
 
-/** If the focused element was removed, its container gets the focus. Another control would act on the next key press. @param {HTMLElement[]} focused */
+/** If the focused element was removed or hidden, its container gets the focus. Another control would act on the next key press. @param {HTMLElement[]} focused */
 function keepFocus(focused) {
-	if (document.activeElement !== document.body) return;
+	if (document.activeElement !== document.body && document.activeElement?.getClientRects().length) return;
 	const container = focused.find(element => element.getClientRects().length && (element === focused[0] || element.matches(containers)));
 	if (container) focusElement(container, { preventScroll: true });
 }

@@ -33,7 +33,9 @@ export class Resource extends EventTarget {
 	/** The requests whose results would be newer than the value. @type {Map<number, { slow: boolean, done: PromiseWithResolvers<void> }>} */
 	#pending = new Map();
 	/** @type {Promise<unknown>} */
-	#lastSave = Promise.resolve();
+	#lastWrite = Promise.resolve();
+	/** The reload that follows the last write. @type {Promise<unknown> | undefined} */
+	#reload;
 
 	/**
 	 * @param {(key: K, signal: AbortSignal) => Promise<T>} load
@@ -75,7 +77,7 @@ export class Resource extends EventTarget {
 		checkNotDrawing();
 		const { signal } = this.#scope;
 		await this.#request();
-		return signal.aborted || this.error ? undefined : this.value;
+		return signal.aborted || this.error !== undefined ? undefined : this.value;
 	}
 
 	/** Loads the value again, unless a request is in flight. */
@@ -89,26 +91,29 @@ export class Resource extends EventTarget {
 	}
 
 	/**
-	 * Makes a change, and resolves with its response once the value includes it. Saves run one at a time, so write must not await another.
+	 * Makes a change, and resolves with its response once the value includes it. Writes run one at a time, so one must not await another.
 	 * @template R @param {() => Promise<R>} write
 	 * @param {(response: R, value: T) => T} [apply] returns the new value. Without it, the value is loaded again
 	 * @returns {Promise<R>}
 	 */
-	save(write, apply) {
+	async save(write, apply) {
 		checkNotDrawing();
 		const key = /** @type {K} */ (this.key);
-		const saved = this.#lastSave.then(() => this.#save(write, apply, key));
-		this.#lastSave = saved.catch(() => {});
-		return saved;
+		const written = this.#lastWrite.then(() => this.#write(write, apply, key));
+		this.#lastWrite = written.catch(() => {});
+		const response = await written;
+		await this.#reload;
+		return response;
 	}
 
 	/** Resolves when the saves so far have finished or failed. */
-	saved() {
-		return this.#lastSave;
+	async saved() {
+		await this.#lastWrite;
+		await this.#reload;
 	}
 
 	/** @template R @param {() => Promise<R>} write @param {((response: R, value: T) => T) | undefined} apply @param {K} key */
-	async #save(write, apply, key) {
+	async #write(write, apply, key) {
 		const before = this.value;
 		const response = await write().catch(error => {
 			if (this.hasKey(key)) void this.refresh(); // the change may have been made, or refused because the value is old
@@ -121,7 +126,7 @@ export class Resource extends EventTarget {
 		} else {
 			this.outdated = true;
 			this.#savedAfter = this.#started;
-			await this.refresh();
+			this.#reload = this.refresh();
 		}
 		return response;
 	}
@@ -175,7 +180,7 @@ export class Resource extends EventTarget {
 		for (const number of this.#pending.keys()) this.#finish(number);
 		this.#scope.abort();
 		this.#scope = new AbortController();
-		this.#lastSave = Promise.resolve();
+		this.#lastWrite = Promise.resolve();
 		this.key = key;
 		this.value = value;
 		this.error = undefined;
