@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -196,8 +197,10 @@ func (v guest) text(words string) string {
 	return v.textIn(words, "awards", "friends", "meeting", "browsers", "design", "badge", "waiting", "email", "companion")
 }
 
-// plainTexts caches the texts that take no arguments, because each lookup sends whole sections to the browser.
+// plainTexts caches the texts that take no arguments, because each lookup decodes whole sections.
 var plainTexts sync.Map
+
+var firstKey = regexp.MustCompile(`^\w+`)
 
 // textIn is like text for the given sections. Later sections override earlier ones.
 func (v guest) textIn(words string, sections ...string) string {
@@ -210,12 +213,13 @@ func (v guest) textIn(words string, sections ...string) string {
 	for _, section := range sections {
 		maps.Copy(text, i18n.Decode[map[string]any](language, section))
 	}
-	encoded, err := json.Marshal(text)
+	root := firstKey.FindString(words)
+	encoded, err := json.Marshal(text[root])
 	if err != nil {
 		v.Fatal(err)
 	}
 	source := strings.ReplaceAll(harness.ReadText(v.TB, "../../../web/lib/message.js"), "\nexport ", "\n")
-	result := poll[string](v.visitor, fmt.Sprintf(`(() => { %s; return compile(%s, %q, %q).%s; })()`, source, encoded, language, i18n.Direction(language), words))
+	result := poll[string](v.visitor, fmt.Sprintf(`(() => { %s; return compile(%s, %q, %q)%s; })()`, source, encoded, language, i18n.Direction(language), words[len(root):]))
 	if !strings.ContainsAny(words, "([") {
 		plainTexts.Store(key, result)
 	}

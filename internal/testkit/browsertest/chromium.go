@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/chromedp/cdproto/cdp"
+	"github.com/chromedp/cdproto/css"
 	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/cdproto/target"
@@ -54,6 +55,12 @@ func Attach(tab context.Context, t testing.TB) *Browser {
 func prepareTab(tab context.Context, t testing.TB) error {
 	if err := detachWorkers(tab); err != nil {
 		return err
+	}
+	// chromedp enables the inspector of style sheets, which costs time on every load. A benchmark keeps it, as earlier releases did.
+	if disturbed() {
+		if _, err := chromedp.Call(tab, css.Disable, cdp.Empty{}); err != nil {
+			return err
+		}
 	}
 	_, err := chromedp.Call(tab, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: network(t)})
 	return err
@@ -181,6 +188,9 @@ func WithChromium(options ...chromedp.ExecAllocatorOption) chromedp.ContextOptio
 		options = append(options, chromedp.ExecPath(program))
 	} else if shell, err := exec.LookPath("chromium-headless-shell"); err == nil {
 		options = append(options, chromedp.ExecPath(shell))
+		if disturbed() { // fewer processes need less CPU time, but a benchmark keeps those of a real browser
+			options = append(options, chromedp.Flag("disable-gpu", true), chromedp.Flag("in-process-gpu", true), chromedp.Flag("enable-features", "NetworkServiceInProcess2"))
+		}
 	}
 	return chromedp.WithAllocatorOptions(append(options, chromedp.Flag("disable-features", features))...)
 }
