@@ -144,7 +144,7 @@ SEQUENTIAL := . ./art ./art/enamel ./firmware/test/% ./internal/domain/fact ./in
 WHOLE := ./audit ./crowd ./docs ./examples/% ./internal/organiser/brand
 
 race: ## Test the concurrent library packages and the gateway's handlers with the race detector
-	GORACE=atexit_sleep_ms=0 go test $(QUICK) -race -count 1 -timeout 30m -p $$(($(CORES) + 1)) \
+	GOGC=400 GORACE=atexit_sleep_ms=0 go test $(QUICK) -race -count 1 -timeout 30m -p $$(($(CORES) + 1)) \
 		./services/gateway/internal/... $(filter-out $(SYSTEM) $(WHOLE) $(SEQUENTIAL),$(ALL))
 
 ##@ Long tests
