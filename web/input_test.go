@@ -15,7 +15,7 @@ var scriptedInput = regexp.MustCompile(`\.(click|submit)\(\)|\.requestSubmit\(|c
 
 func TestNoScriptedInput(t *testing.T) {
 	for _, pattern := range []string{
-		"*_test.go", "../cmd/test/browser/*.go", "../cmd/test/e2e/*.go", "../cmd/test/browser/scripts/*.js",
+		"*_test.go", "../cmd/test/*/*.go", "../cmd/test/browser/scripts/*.js",
 		"../firmware/e2e/*.go", "../internal/testkit/browsertest/*",
 	} {
 		files, err := filepath.Glob(pattern)
