@@ -44,7 +44,7 @@ export function connect(operator) {
 		call: /** @type {any} */ (untyped),
 
 		/** @type {import("./board.js").Call} */
-		desk: (method, request, timeoutMs) => untyped(method.includes("/") ? method : `OperatorService/${method}`, request, timeoutMs ? AbortSignal.timeout(timeoutMs) : undefined),
+		desk: (method, request) => untyped(method.includes("/") ? method : `OperatorService/${method}`, request),
 
 		/**
 		 * Sends a file to a client-streaming method, in the field "data" of the messages that follow the request.

@@ -5,6 +5,7 @@
 
 import { call } from "../lib/api.js";
 import { localeOf } from "../lib/message.js";
+import { Resource } from "../lib/ui/resource.js";
 import { locale } from "../lib/words.js";
 import words from "../words/board/console.js";
 
@@ -28,30 +29,24 @@ const styles = {
 
 /** @type {Partial<Record<Style, Intl.DateTimeFormat>>} */
 const formats = {};
+/** By language. @type {Record<string, Intl.DateTimeFormat>} */
+const shortDayFormats = {};
 const formatOf = (/** @type {Style} */ style) => formats[style] ??= new Intl.DateTimeFormat(locale, { ...styles[style], timeZone: "UTC" });
 /** It avoids words such as "après-demain", which name a calendar day. */
 const relative = new Intl.RelativeTimeFormat(locale, { numeric: "always" });
 
-/** Until the zone is loaded, times are in UTC. @type {import("../lib/messages.js").ZoneOffset[]} */
-let offsets = [];
-let requests = 0, applied = 0;
-
-/** It is 0 until the zone is loaded, and then changes whenever the zone does. Add it to the key of any cached element that shows a date. */
-export let zoneVersion = 0;
-
-/** Loads the event's time zone, which an organiser can change at any time. */
-export async function loadZone() {
-	const mine = ++requests, { zoneOffsets } = await call("GetGames", { withZoneOffsets: true }, { signal: AbortSignal.timeout(5_000) });
-	if (mine < applied) return;
-	applied = mine;
-	if (JSON.stringify(zoneOffsets) !== JSON.stringify(offsets)) [offsets, zoneVersion] = [zoneOffsets, zoneVersion + 1];
-}
+/** The event's time zone, which an organiser can change at any time. Until it is loaded, times are in UTC. @type {Resource<import("../lib/messages.js").ZoneOffset[]>} */
+export const zone = new Resource(async () => (await call("GetGames", { withZoneOffsets: true })).zoneOffsets);
 
 /** The name of the browser's own time zone. */
 export const browserZone = () => new Intl.DateTimeFormat(locale).resolvedOptions().timeZone;
 
 /** The event's UTC offset at an instant, in ms. @param {number} ms */
-const offsetAt = ms => quarterMs * ((offsets.findLast(({ fromSlot }) => fromSlot * quarterMs <= ms) ?? offsets[0])?.quarters ?? 0);
+function offsetAt(ms) {
+	const offsets = zone.value ?? [];
+	const offset = offsets.findLast(({ fromSlot }) => fromSlot * quarterMs <= ms) ?? offsets[0];
+	return quarterMs * (offset?.quarters ?? 0);
+}
 
 const shifted = (/** @type {Instant} */ ms) => Number(ms) + offsetAt(Number(ms));
 
@@ -85,7 +80,7 @@ export const localInput = ms => new Date(shifted(ms)).toISOString().slice(0, 16)
  * @param {string} value
  */
 export async function instantOf(value) {
-	await loadZone();
+	if (!await zone.refresh()) throw zone.error;
 	const local = parseLocal(value.replace("T", " ")), [before, after] = [-dayMs, dayMs].map(away => local - offsetAt(local + away));
 	return shifted(before) !== local && shifted(after) === local ? after : before;
 }
@@ -115,8 +110,10 @@ export const formatLocal = (text, style) => Number.isNaN(parseLocal(text)) ? "" 
 export const formatDays = (first, last) => parseLocal(first) <= parseLocal(last) ? formatOf("longDay").formatRange(parseLocal(first), parseLocal(last)) : "";
 
 /** Formats one local day or a range without the year, in one of the attendees' languages. @param {string} tag @param {string} first @param {string} [last] */
-export const formatShortDays = (tag, first, last = first) =>
-	new Intl.DateTimeFormat(localeOf(tag), { month: "short", day: "numeric", calendar: "gregory", timeZone: "UTC" }).formatRange(Date.parse(first), Date.parse(last));
+export function formatShortDays(tag, first, last = first) {
+	shortDayFormats[tag] ??= new Intl.DateTimeFormat(localeOf(tag), { month: "short", day: "numeric", calendar: "gregory", timeZone: "UTC" });
+	return shortDayFormats[tag].formatRange(Date.parse(first), Date.parse(last));
+}
 
 /** @param {string} day such as "2027-06-08", or "" @param {number} n */
 export const addDays = (day, n) => day && new Date(Date.parse(day) + n * dayMs).toISOString().slice(0, 10);
@@ -127,7 +124,7 @@ export const daysBetween = (/** @type {string} */ from, /** @type {string} */ to
  * @param {string} day such as "2027-06-08"
  */
 export async function endOfDay(day) {
-	await loadZone();
+	if (!await zone.refresh()) throw zone.error;
 	const midnight = parseLocal(day) + dayMs;
 	let ms = midnight - dayMs; // a search, because the clocks can skip or repeat midnight
 	while (shifted(ms) < midnight) ms += quarterMs;

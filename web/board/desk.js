@@ -1,141 +1,161 @@
 /** The help desk: one search field, its matches, and the page of the chosen person. */
 
-import { Refused } from "../lib/api.js";
-import { button, make } from "../lib/dom.js";
+import { sleep } from "../lib/api.js";
+import { button, reportProblem } from "../lib/ui/action.js";
+import { drawNow, focus, focusIfLost, h } from "../lib/ui/draw.js";
+import { bind } from "../lib/ui/edits.js";
+import { Resource } from "../lib/ui/resource.js";
 import words from "../words/board/main.js";
-import { describeError } from "./errors.js";
-import { linkedBadge } from "./desk/badges.js";
 import { formatID, isPinID, isWholeID, parseID, verbatim } from "./desk/format.js";
-import { drawMatch, findMatches } from "./desk/matches.js";
+import { sharedByTimelines } from "./desk/history.js";
+import { lookUp } from "./desk/lookup.js";
+import { describeMatches, drawMatch } from "./desk/matches.js";
 import { personPage } from "./desk/person.js";
 import { walkIn } from "./desk/walkin.js";
+import { describeError } from "./errors.js";
+import { find } from "./parts.js";
 
 /**
- * @typedef {{ person?: import("./desk/person.js").Person, matches?: import("./desk/matches.js").Matches, error?: string }} Result
+ * @typedef {object} Query either an id or a text
+ * @property {string} [id]
+ * @property {boolean} [fromMatches] whether the id was chosen from the list of matches
+ * @property {string} [text]
+ * @property {boolean} [typing] whether to wait for more text first
+ * @property {boolean} [submitted]
  */
 
-/** How long typing must pause before a search starts, in ms. Searches are rate limited, because each one decrypts every invitation. */
-const typingPause = 400;
-const isUnknownID = (/** @type {unknown} */ error) => error instanceof Refused && (["UNKNOWN_PIN", "UNPAIRED_PIN"].includes(error.reason) || error.code === "invalid_argument");
+/** How long typing must pause before a search starts. Searches are rate limited, because each one decrypts every invitation. */
+const typingPauseMs = 400;
+
+/** It gets the focus, because Tab reaches the main action from there. */
+const personName = "#desk h2";
+
+/** The next search is then typed over the last one. */
+function selectText() {
+	drawNow();
+	/** @type {HTMLInputElement} */ (find("#who")).select();
+}
 
 /** @param {import("./router.js").Board} board */
 export function desk(board) {
 	const { api: { desk: call }, may } = board;
-	const byName = may("support"), label = byName ? words.who : words.whoByID;
-	const field = make("input", { id: "who", type: "search", placeholder: label, ariaLabel: label, enterKeyHint: "search", dir: "auto", ...verbatim });
-	const notFound = make("p", { id: "not-found", className: "error", role: "alert" }), status = make("p", { id: "found", className: "status", role: "status" });
-	const list = make("ul", { id: "matches" }), person = personPage(board, openOther);
-	const back = button(words.back, () => search(true, false), { id: "back", hidden: true });
-	let turn = 0, timer = 0;
+	const byName = may("support");
+	const shared = sharedByTimelines(call);
+	/** @type {Set<string>} */
+	const seen = new Set();
+	const result = new Resource(load, { keepPrevious: true });
+	let typed = "";
+	/** It replaces the number of matches until the next result. */
+	let hint = "";
 
-	/** @param {Result} result */
-	function show({ person: chosen, matches, error = "" }) {
-		const { people, near, total } = matches ?? { people: [], near: [], total: 0 };
-		person.show(chosen);
-		list.replaceChildren(...[...people, ...near].map(match => drawMatch(match, () => openMatch(match.id))));
-		status.textContent = total === undefined ? words.someMatches({ n: people.length })
-			: total > people.length ? words.moreMatches({ n: people.length, total }) : total ? words.matches({ n: total }) : near.length ? words.onlyNear : "";
-		[notFound.textContent, field.ariaInvalid, back.hidden] = [error, String(error !== ""), true];
-		if (chosen || matches) element.dispatchEvent(new CustomEvent("problem", { bubbles: true })); // clears an earlier error
-	}
-
-	/** Shows a result unless a later request has started. @param {() => Promise<Result>} load @returns {Promise<Result>} empty if it was superseded */
-	async function showLatest(load) {
-		clearTimeout(timer);
-		const mine = ++turn, result = await load().catch(error => ({ error: describeError(error) }));
-		if (mine !== turn) return {};
-		show(result);
-		return result;
-	}
-
-	/** @param {string} id a badge's @returns {Promise<Result>} */
-	async function findOwner(id) {
-		const { badges: [badge] = [] } = await call("BadgeService/FindBadges", { id }), owner = badge?.wearer || badge?.invitation;
-		return owner ? { person: await person.load(owner) } : { error: badge ? words.badges.blank : words.badges.unknown };
-	}
-
-	/** Tries the text as a badge's link, as an id, then as invitation details or a public name, then as part of an id that was shown before. @param {string} text @param {boolean} submitted @returns {Promise<Result>} */
-	async function find(text, submitted) {
-		if (!text) return {};
-		if (byName && linkedBadge(text)) return findOwner(linkedBadge(text));
-		const id = parseID(text), whole = isWholeID(id);
+	/** @param {Query} query @param {AbortSignal} signal @returns {Promise<import("./desk/lookup.js").Result & { fromMatches?: boolean }>} */
+	async function load({ id, fromMatches, text = "", typing, submitted }, signal) {
+		if (typing) await sleep(typingPauseMs, signal);
+		signal.throwIfAborted();
 		try {
-			if (whole) return { person: await person.load(id) };
+			if (id) return { person: await loadPage(id), fromMatches };
+			return await lookUp({ call, byName, seen, loadPage }, text.trim(), { submitted });
 		} catch (error) {
-			if (!isUnknownID(error)) throw error;
-		}
-		const matches = byName ? await findMatches(call, text) : undefined;
-		if (matches?.people.length) return { matches, error: matches.warning };
-		const partial = submitted && id.length >= 4 ? Array.from(person.seen).filter(seen => seen.includes(id)) : [];
-		if (partial.length === 1) return { person: await person.load(partial[0]) };
-		if (matches?.near.length) return { matches, error: matches.warning };
-		if (whole && (!byName || /\d/.test(text))) return { error: words.notFound };
-		return { error: byName ? matches?.warning || words.noMatch : submitted ? words.wanted : "" };
-	}
-
-	/** @param {boolean} submitted whether the operator has finished typing @param {boolean} [openSingle] whether to open an only match */
-	async function search(submitted, openSingle = submitted) {
-		const text = field.value.trim(), { person: found, matches } = await showLatest(() => find(text, submitted));
-		if (found) {
-			if (isPinID(found.id)) field.value = formatID(found.id);
-			field.select(); // the next search is typed over it
-		} else if (openSingle && matches?.total === 1 && !matches.warning) {
-			await open(matches.people[0].id);
-		} else if (submitted) {
-			list.querySelector("button")?.focus();
+			return { error: describeError(error) };
 		}
 	}
 
-	/** @param {string} id @returns {Promise<boolean>} whether the person is shown */
-	async function open(id) {
-		const result = await showLatest(async () => ({ person: await person.load(id) }));
-		if (result.person) person.focus();
-		return !!result.person;
-	}
+	/** @param {import("./desk/person.js").PersonPage} page */
+	const isShown = page => page === result.value?.person;
 
 	/** @param {string} id */
-	async function openMatch(id) {
-		if (await open(id)) back.hidden = false;
+	async function loadPage(id) {
+		const shown = result.value?.person;
+		const page = shown?.id() === id ? shown : personPage(board, id, { shared, seen, open: openOther, isShown, finished });
+		await page.load();
+		return page;
+	}
+
+	/** @param {import("./desk/person.js").PersonPage} page the one on which an action has finished */
+	function finished(page) {
+		const shown = result.value?.person;
+		if (page === shown) focusIfLost(personName); // the button may have gone
+		else shown?.load().catch(reportProblem); // it may show the same person again, or their friend
+	}
+
+	/** @param {Query} query @returns the result, which is empty if another query has replaced this one */
+	async function show(query) {
+		const shown = await result.open(query);
+		if (shown) hint = "";
+		if (shown?.person || shown?.matches) reportProblem(undefined); // clears an earlier error
+		return shown ?? {};
+	}
+
+	/** @param {Pick<Query, "typing" | "submitted"> & { openSingle?: boolean }} options openSingle opens an only match */
+	async function search({ typing, submitted, openSingle }) {
+		const { person, matches } = await show({ text: typed, typing, submitted });
+		if (person) {
+			if (isPinID(person.id())) typed = formatID(person.id());
+			selectText();
+		} else if (openSingle && matches?.total === 1 && !matches.warning) {
+			await open({ id: matches.people[0].id });
+		} else if (submitted) {
+			focus("#matches button");
+		}
+	}
+
+	/** @param {Query} query */
+	async function open(query) {
+		const { person } = await show(query);
+		if (person) focus(personName);
 	}
 
 	/** Shows someone whom the search field does not name. @param {string} id */
 	function openOther(id) {
-		field.value = "";
-		return open(id);
+		typed = "";
+		return open({ id });
+	}
+
+	/** @param {string} text */
+	function type(text) {
+		typed = text;
+		return search({ typing: text !== "" && !isWholeID(parseID(text)) });
+	}
+
+	/** A search is not an action, because a new one must replace one that is in flight. @param {Event} event */
+	function onsubmit(event) {
+		event.preventDefault();
+		return search({ submitted: true, openSingle: true });
 	}
 
 	function startRecovery() {
-		status.textContent = words.findFirst;
-		field.focus();
-		field.select();
+		hint = words.findFirst;
+		focus("#who");
+		selectText();
 	}
 
 	async function inviteWalkIn() {
-		const id = await walkIn(call, byName);
+		const id = await walkIn(call, { maySearch: byName });
 		if (id && byName) await openOther(id);
 	}
 
-	const form = make("form", { role: "search" }, may("support", "audit") ? field : make("p", {}, words.mayNotFind),
-		byName && button(words.lostPhone, startRecovery, { className: "act" }), may("register") && button(words.acts.walkIn[0], inviteWalkIn, { className: "act" }));
-	const element = make("div", { id: "help" }, form, notFound, status, list, back, person.element);
-	field.setAttribute("aria-describedby", `${notFound.id} ${status.id}`);
-	field.addEventListener("input", () => {
-		clearTimeout(timer);
-		turn++; // a late result must not replace the text that is being typed
-		if (!field.value || isWholeID(parseID(field.value))) void search(false);
-		else timer = setTimeout(search, typingPause, false);
-	});
-	form.addEventListener("submit", event => {
-		event.preventDefault();
-		void search(true);
-	});
-	return {
-		element,
-		open: openOther,
-		/** Reloads the person who is shown, unless a dialog is open. */
-		async refresh() {
-			if (document.querySelector("dialog")) return;
-			await person.reload().catch(detail => element.dispatchEvent(new CustomEvent("problem", { bubbles: true, detail })));
-		},
-	};
+	function drawField() {
+		const label = byName ? words.who : words.whoByID;
+		return h("input", {
+			id: "who", type: "search", placeholder: label, ariaLabel: label, enterKeyHint: "search", dir: "auto", ...verbatim,
+			ariaInvalid: String(!!result.value?.error), "aria-describedby": "not-found found", ...bind(typed, type),
+		});
+	}
+
+	function draw() {
+		const { person, matches, error, fromMatches } = result.value ?? {};
+		const listed = matches ? [...matches.people, ...matches.near] : [];
+		return h("div", { id: "help" },
+			h("form", { role: "search", onsubmit },
+				may("support", "audit") ? drawField() : h("p", {}, words.mayNotFind),
+				byName && button(words.lostPhone, { className: "act", run: startRecovery }),
+				may("register") && button(words.acts.walkIn[0], { className: "act", run: inviteWalkIn })),
+			h("p", { id: "not-found", className: "error", role: "alert" }, error),
+			h("p", { id: "found", className: "status", role: "status" }, hint || matches && describeMatches(matches)),
+			h("ul", { id: "matches" }, listed.map(match => drawMatch(match, () => open({ id: match.id, fromMatches: true })))),
+			button(words.back, { id: "back", hidden: !fromMatches, run: () => search({ submitted: true }) }),
+			person?.draw());
+	}
+
+	return { draw, open: openOther, poll: () => result.value?.person?.poll() };
 }

@@ -1,7 +1,6 @@
 /** Words errors for staff. Text that only the volunteer can use is folded away. */
 
 import { Refused } from "../lib/api.js";
-import { fill } from "../lib/dom.js";
 import words from "../words/board/main.js";
 import { withEventTimes } from "./dates.js";
 import { technical } from "./parts.js";
@@ -11,24 +10,22 @@ const developerText = /(^|\s)--[a-z]|pinfold [a-z]|(^|\s)\w+_\w+[\s:,]|\["|dial 
 /** Matches the path of a request's field, with which a gateway begins some errors. */
 const fieldPath = /^[a-z][\w.[\]]*: /;
 
-/** @param {any} error @returns {[text: string, detail?: string]} */
+/** @param {any} error @returns {{ text: string, detail?: string }} */
 function explain(error) {
-	if (error instanceof TypeError || error instanceof DOMException && error.name !== "AbortError") return [words.pageFailed, String(error)];
-	if (!(error instanceof Refused)) return [error?.message ?? ""];
-	if (error.passes) return [words.unavailable];
-	const message = withEventTimes(error.message.replace(`${error.reason}: `, "")), text = message.replace(fieldPath, "");
-	if (error.reason && !developerText.test(text)) return [text.replace(/^./, first => first.toUpperCase())];
-	return [/** @type {Record<string, string>} */ (words.errors)[error.reason] ?? words.serverFailed, message];
+	if (error instanceof TypeError || error instanceof DOMException && error.name !== "AbortError") return { text: words.pageFailed, detail: String(error) };
+	if (!(error instanceof Refused)) return { text: error?.message ?? "" };
+	if (error.passes) return { text: words.unavailable };
+	const message = withEventTimes(error.message.replace(`${error.reason}: `, ""));
+	const text = message.replace(fieldPath, "");
+	if (error.reason && !developerText.test(text)) return { text: text.replace(/^./, first => first.toUpperCase()) };
+	return { text: /** @type {Record<string, string>} */ (words.errors)[error.reason] ?? words.serverFailed, detail: message };
 }
 
 /** Words an error; "" if there is nothing to report. @param {any} error */
-export const describeError = error => explain(error)[0];
+export const describeError = error => explain(error).text;
 
-/** Words an error, followed by any technical details. @param {any} error */
-export function errorNodes(error) {
-	const [text, detail] = explain(error);
-	return [...text ? [new Text(text)] : [], ...detail ? [technical(detail)] : []];
+/** Draws an error's text and any technical details. Without an error, it draws nothing. @param {unknown} error */
+export function drawError(error) {
+	const { text, detail } = explain(error);
+	return [text, detail && technical(detail)];
 }
-
-/** Shows an error that may repeat, without closing its details. @param {HTMLElement} place @param {any} [error] without one, the place is emptied */
-export const showError = (place, error) => fill(place, explain(error), () => errorNodes(error));

@@ -1,47 +1,43 @@
 /** A form control with its label, its hint and the place where a bad value is explained. */
 
 import { Refused } from "../lib/api.js";
-import { make } from "../lib/dom.js";
+import { component, drawNow, focus, h } from "../lib/ui/draw.js";
 
+/** @typedef {Record<string, string> | Map<string, string>} Choices labels by value. Only a Map keeps the order of values that are numbers */
 /**
- * @typedef {object} Field A composite control, such as a list, can be a Field too. It must dispatch a bubbling "input" event after each edit.
- *   merge.js describes the value of a list.
- * @property {HTMLElement} element
- * @property {() => any} get returns a value that JSON can represent
- * @property {(value: any) => void} set
- * @property {(text: string) => void} setError "" clears it
- * @property {() => void} focus
+ * @typedef {object} Labelling
  * @property {string} label
- * @property {boolean} [secret] whether the value must never be stored in a draft
+ * @property {import("../lib/ui/draw.js").Child} [hint]
+ * @property {string} [error]
+ * @property {import("../lib/ui/draw.js").Child} [extra] more content at the end
+ * @property {Choices} [options] makes it a select
+ * @property {number} [rows] makes it a textarea
  */
+/** @typedef {Labelling & import("../lib/ui/draw.js").Props<HTMLInputElement>} Options the other properties are the control's. With `checked`, it is a checkbox */
 
 let lastID = 0;
 
-/**
- * The value of a checkbox is a boolean, and any other value is a string.
- * @param {string} label @param {HTMLInputElement | HTMLSelectElement | HTMLTextAreaElement} control @param {string} [hint]
- * @returns {Field}
- */
-export function field(label, control, hint = "") {
-	const id = control.id ||= `field-${++lastID}`, box = control instanceof HTMLInputElement && control.type === "checkbox" ? control : undefined;
-	const help = make("small", { id: `${id}-hint`, hidden: !hint }, hint), error = make("p", { id: `${id}-error`, className: "error", role: "alert" });
-	const labelled = box ? [make("label", { className: "check" }, box, label)] : [make("label", { htmlFor: id }, label), control];
-	control.setAttribute("aria-describedby", `${help.id} ${error.id}`);
-	/** @param {string} text */
-	function setError(text) {
-		[error.textContent, control.ariaInvalid] = [text, text ? "true" : null];
-	}
-	control.addEventListener("input", () => setError(""));
-	return {
-		element: make("div", { className: "field" }, ...labelled, help, error), label, setError, secret: control.type === "password",
-		get: () => box ? box.checked : control.value,
-		set: value => void (box ? box.checked = value : control.value = value),
-		focus: () => control.focus(),
-	};
+/** @param {Choices} options @param {import("../lib/ui/draw.js").Props<HTMLSelectElement>} [props] */
+export function select(options, props) {
+	const entries = options instanceof Map ? Array.from(options) : Object.entries(options);
+	return h("select", props, entries.map(([value, text]) => h("option", { key: value, value }, text)));
 }
 
-/** A select with these labels by value. @param {Record<string, string>} options @param {Partial<HTMLSelectElement>} [properties] */
-export const select = (options, properties) => make("select", properties, ...Object.entries(options).map(([value, text]) => make("option", { value }, text)));
+/** @param {string} label @param {Labelling["options"]} options @param {Record<string, any>} props */
+function labelledControl(label, options, props) {
+	if (props.checked !== undefined) return h("label", { className: "check" }, h("input", { type: "checkbox", ...props }), label);
+	const control = options ? select(options, props) : h(props.rows ? "textarea" : "input", props);
+	return [h("label", { htmlFor: props.id }, label), control];
+}
+
+export const field = component((/** @type {Options} */ _) => {
+	const ownID = `field-${++lastID}`;
+	return ({ label, hint, error, options, extra, id = ownID, hidden, ...props }) => h("div", { className: "field", hidden },
+		labelledControl(label, options, { ...props, id, ariaInvalid: error ? "true" : undefined, "aria-describedby": `${id}-hint ${id}-error` }),
+		h("small", { id: `${id}-hint`, hidden: !hint }, hint),
+		h("p", { id: `${id}-error`, className: "error", role: "alert" }, error),
+		extra);
+});
 
 /** Bad values, with the explanation for each field's name. */
 export class FieldErrors extends Error {
@@ -52,18 +48,27 @@ export class FieldErrors extends Error {
 	}
 }
 
-/**
- * Shows an error beside the fields that it names, and focuses the first. A gateway names a field in the error's metadata.
- * @param {Record<string, Field>} fields @param {unknown} error
- * @returns {boolean} whether all of the error is now shown
- */
-export function showFieldErrors(fields, error) {
-	const name = error instanceof Refused ? error.metadata.field : "";
-	const texts = error instanceof FieldErrors ? error.texts
-		: error instanceof Refused && name ? { [name]: error.message.replace(`${error.reason}: `, "").replace(`${name}: `, "") } : {};
-	for (const [key, one] of Object.entries(fields)) one.setError(texts[key] ?? "");
-	Object.entries(fields).find(([key]) => texts[key])?.[1].focus();
-	return Object.keys(texts).length > 0 && Object.keys(texts).every(key => key in fields);
+/** An error's explanations by the name of the field. A gateway names a field in the metadata. @param {unknown} error @returns {Record<string, string>} */
+export function fieldErrors(error) {
+	if (error instanceof FieldErrors) return { ...error.texts };
+	if (!(error instanceof Refused) || !error.metadata.field) return {};
+	const name = error.metadata.field;
+	return { [name]: error.message.replace(`${error.reason}: `, "").replace(`${name}: `, "") };
+}
+
+/** Unfolds a form's invalid fields, and focuses the first. @param {string} formID @returns {boolean} whether there is one */
+export function revealInvalid(formID) {
+	drawNow();
+	for (const section of document.getElementById(formID)?.querySelectorAll("details") ?? []) {
+		if (section.querySelector("[aria-invalid=true]")) section.open = true;
+	}
+	return !!focus(`[id="${formID}"] [aria-invalid=true]`);
+}
+
+/** The names of a form's half-typed dates and times, which the browser reports as empty. @param {string} formID */
+export function incompleteFields(formID) {
+	const inputs = Array.from(document.getElementById(formID)?.querySelectorAll("input") ?? []);
+	return inputs.filter(input => input.validity.badInput).map(input => input.name);
 }
 
 /** Reads a whole number, with full-width digits or any thousands separator. @param {string} text @param {number} max @returns {number} 0 unless it is from 1 to max */

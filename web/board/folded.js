@@ -1,21 +1,26 @@
-/** A card that shows only its title until it is needed. */
+/** Sections that show only their title until they are needed. */
 
-import { make } from "../lib/dom.js";
+import { component, h, withProps } from "../lib/ui/draw.js";
 
-/** @param {string} title @param {...import("./parts.js").Child} content */
-export function foldedCard(title, ...content) {
-	const element = make("details", { className: "card folded" }, make("summary", {}, make("h2", {}, title)), make("div", { className: "stack" }, ...content));
-	let needed = false;
-	return {
-		element,
-		/** Opens the card when it becomes needed. It does not close the card, which the organiser may be using. @param {boolean} now */
-		openIf(now) {
-			if (now && !needed) element.open = true;
-			needed = now;
-		},
-		/** Closes the card for a new visit of the page. */
-		reset() {
-			element.open = needed = false;
-		},
-	};
+/** @import { Child, Description, Props } from "../lib/ui/draw.js" */
+
+/** Opens a details element when it becomes needed. It never closes it, because the organiser may be using it. */
+export const openWhenNeeded = component((/** @type {{ details: Description, needed: boolean }} */ _) => {
+	let wasNeeded = false;
+
+	/** @param {HTMLElement} section @param {boolean} needed */
+	function follow(section, needed) {
+		if (needed && !wasNeeded) /** @type {HTMLDetailsElement} */ (section).open = true;
+		wasNeeded = needed;
+	}
+
+	return ({ details, needed }) => withProps(details, { ondraw: section => follow(section, needed) });
+});
+
+/** A new key closes the card. @param {{ title: string, content: Child, needed?: boolean } & Props<HTMLDetailsElement>} options */
+export function foldedCard({ title, content, needed = false, key, ...props }) {
+	const details = h("details", { ...props, className: "card folded" },
+		h("summary", {}, h("h2", {}, title)),
+		h("div", { className: "stack" }, content));
+	return openWhenNeeded({ key, needed, details });
 }

@@ -1,82 +1,120 @@
-/** How the Games are doing: what GetState says, every two seconds. Nothing moves but what has changed. */
+/** The event's live figures, from GetState. */
 
-import { fill, make } from "../lib/dom.js";
+import { h, redraw } from "../lib/ui/draw.js";
 import { locale } from "../lib/words.js";
 import consoleWords from "../words/board/console.js";
 import words from "../words/board/main.js";
-import { standings } from "./menu.js";
+import { standings } from "./health.js";
 import { count, more } from "./parts.js";
+import { hasSteps } from "./steps.js";
 
-/** @typedef {import("../lib/api.js").Message} Message */
+/** @import { Message } from "../lib/api.js" */
+/** @typedef {{ value?: string, note?: string, chart?: import("../lib/ui/draw.js").Child }} Figure */
 
-const minute = 60_000, hour = 60;
+const minuteMs = 60_000;
+const hourMinutes = 60;
 const short = new Intl.NumberFormat(locale, { notation: "compact", maximumSignificantDigits: 4 });
 
-/** A time in words, to the unit that matters. @param {number} ms */
-function span(ms) {
-	const minutes = ms / minute;
-	const [n, unit] = minutes < 90 ? [minutes, "minute"] : minutes < 48 * hour ? [minutes / hour, "hour"] : [minutes / 24 / hour, "day"];
-	return new Intl.NumberFormat(locale, { style: "unit", unit, unitDisplay: "long", maximumFractionDigits: 0 }).format(n);
+/** @param {number} n @param {string} unit */
+const withUnit = (n, unit) => n.toLocaleString(locale, { style: "unit", unit, unitDisplay: "long", maximumFractionDigits: 0 });
+
+/** A duration in minutes, hours or days. @param {number} ms */
+function formatDuration(ms) {
+	const minutes = ms / minuteMs;
+	if (minutes < 90) return withUnit(minutes, "minute");
+	const hours = minutes / hourMinutes;
+	return hours < 48 ? withUnit(hours, "hour") : withUnit(hours / 24, "day");
 }
 
-/** A number with its name, and what there is to say of it. @param {string} name */
-function tile(name) {
-	const value = make("strong"), note = make("small");
-	return {
-		element: make("div", {}, make("dt", {}, name), make("dd", {}, value, note)),
-		/** @param {string} text @param {string} hint */
-		set: (text, hint) => [value.textContent, note.textContent] = [text, hint],
-	};
+/** @param {string} name @param {Figure} [figure] */
+function drawTile(name, { value, note, chart } = {}) {
+	return h("div", {}, h("dt", {}, name), h("dd", {}, h("strong", {}, value), h("small", {}, note)), chart);
 }
 
-/** The last hour as a line. */
-function curve() {
-	const [svg, line] = ["svg", "polyline"].map(name => document.createElementNS("http://www.w3.org/2000/svg", name));
-	svg.setAttribute("viewBox", `0 0 ${hour - 1} 20`);
-	svg.setAttribute("preserveAspectRatio", "none");
-	svg.setAttribute("aria-hidden", "true");
-	svg.append(line);
-	return { svg, draw: (/** @type {number[]} */ values) => line.setAttribute("points", values.map((n, i) => `${i},${20 - 19 * n / Math.max(...values, 1)}`).join(" ")) };
+/** @param {number[]} values one for each minute of the last hour */
+function drawCurve(values) {
+	const highest = Math.max(...values, 1);
+	const points = values.map((n, i) => `${i},${20 - 19 * n / highest}`).join(" ");
+	return h("svg", { viewBox: `0 0 ${hourMinutes - 1} 20`, preserveAspectRatio: "none", ariaHidden: "true" }, h("polyline", { points }));
 }
 
-export function games() {
-	const taps = tile(words.taps), friendships = tile(words.friendships), waiting = tile(words.waiting), steps = tile(words.steps);
-	const parts = make("ul", { className: "parts" }), outcomes = make("tbody"), hourly = curve();
-	taps.element.append(hourly.svg);
-	steps.element.hidden = true;
-	/** Halves by the minute, from every gateway that has answered: one that was just started knows no others. @type {Map<number, number>} */
+/** @param {Map<number, number>} halves by the start of their minute @param {number} now @returns {Figure} */
+function tapsFigure(halves, now) {
+	const elapsedMs = now % minuteMs;
+	const halvesAt = (/** @type {number} */ minutesAgo) => halves.get(now - elapsedMs - minutesAgo * minuteMs) ?? 0;
+	const lastMinute = halvesAt(0) + halvesAt(1) * (1 - elapsedMs / minuteMs);
+	const lastHour = Array.from({ length: hourMinutes }, (_, i) => halvesAt(hourMinutes - 1 - i));
+	return { value: count(Math.round(lastMinute / 2)), note: words.lastHour, chart: drawCurve(lastHour) };
+}
+
+/** @param {Message} outcomes @returns {Figure} */
+const friendshipsFigure = ({ friendships, formed }) => ({ value: count(friendships), note: words.formed({ n: Number(formed) }) });
+
+/** @param {Message} outcomes @returns {Figure} */
+function waitingFigure({ pending, oldestPendingMs }) {
+	const oldest = Number(oldestPendingMs);
+	return { value: count(pending), note: oldest < minuteMs ? "" : words.oldest({ time: formatDuration(oldest) }) };
+}
+
+/** @param {Message} totals @returns {Figure} */
+function stepsFigure({ steps, days, goals }) {
+	return { value: short.format(Number(steps)), note: words.days({ days: Number(days), goals: Number(goals) }) };
+}
+
+/** @param {{ key: string, name: string, note?: string, halves: string }} outcome */
+function drawOutcome({ key, name, note, halves }) {
+	return h("tr", { key }, h("th", { scope: "row" }, name, note && h("small", {}, note)), h("td", {}, count(halves)));
+}
+
+/** @param {Message} refused */
+function drawRefusal({ refusal, text, halves }) {
+	const note = /** @type {Record<string, string>} */ (words.refusals)[refusal] ?? text;
+	return drawOutcome({ key: refusal, name: words.refused, note, halves });
+}
+
+/** @param {Message} outcomes */
+const drawOutcomes = outcomes => [
+	Object.entries(words.outcomes).map(([key, name]) => drawOutcome({ key, name, halves: outcomes[key] })),
+	outcomes.refused.map(drawRefusal),
+];
+
+/** @param {ReturnType<typeof standings>[number]} standing */
+const drawStanding = ({ part, fresh, text }) => h("li", { key: part, className: fresh ? "fresh" : undefined }, text);
+
+/** @param {import("./store.js").Store} store */
+export function games(store) {
+	const source = store.resource("OperatorService/GetState");
+	/** It covers every gateway that has responded, because one that has just started knows no earlier minutes. @type {Map<number, number>} */
 	const halves = new Map();
+	/** A service's figures stay while it is unavailable. @type {{ outcomes?: Message, steps?: Message }} */
+	let known = {};
 
-	/** @param {Message} state */
-	function showPace({ minutes, timeMs }) {
-		for (const m of minutes) halves.set(Number(m.beganMs), Math.max(halves.get(Number(m.beganMs)) ?? 0, m.halves));
-		const now = Number(timeMs), began = now - now % minute;
-		const at = (/** @type {number} */ ago) => halves.get(began - ago * minute) ?? 0;
-		taps.set(count(Math.round((at(0) + at(1) * (1 - now % minute / minute)) / 2)), words.lastHour);
-		hourly.draw(Array.from({ length: hour }, (_, i) => at(hour - 1 - i)));
+	function update() {
+		const state = source.value;
+		if (!state) return;
+		for (const minute of state.minutes) {
+			const began = Number(minute.beganMs);
+			halves.set(began, Math.max(halves.get(began) ?? 0, minute.halves));
+		}
+		known = { outcomes: state.outcomes ?? known.outcomes, steps: state.steps ?? known.steps };
+		redraw();
 	}
 
-	/** @param {Message} o */
-	function showOutcomes(o) {
-		friendships.set(count(o.friendships), words.formed({ n: Number(o.formed) }));
-		waiting.set(count(o.pending), Number(o.oldestPendingMs) < minute ? "" : words.oldest({ time: span(Number(o.oldestPendingMs)) }));
-		const rows = Object.entries(words.outcomes).map(([key, name]) => [name, "", o[key]])
-			.concat(o.refused.map((/** @type {Message} */ r) => [words.refused, words.refusals[/** @type {"REFUSAL_CLOSED"} */ (r.refusal)] ?? r.text, r.halves]));
-		fill(outcomes, rows, () => rows.map(([name, text, n]) => make("tr", {}, make("th", { scope: "row" }, name, text && make("small", {}, text)), make("td", {}, count(n)))));
+	function draw() {
+		const state = source.value;
+		const { outcomes, steps } = known;
+		return h("section", { id: "games" },
+			h("dl", { className: "tiles" },
+				drawTile(words.taps, state ? tapsFigure(halves, Number(state.timeMs)) : { chart: drawCurve([]) }),
+				drawTile(words.friendships, outcomes && friendshipsFigure(outcomes)),
+				drawTile(words.waiting, outcomes && waitingFigure(outcomes)),
+				steps && hasSteps(store) && drawTile(words.steps, stepsFigure(steps))),
+			more(consoleWords.technical,
+				h("h2", {}, words.parts),
+				h("ul", { className: "parts" }, state && standings(state).map(drawStanding)),
+				h("h2", {}, words.halves),
+				h("table", { className: "board" }, h("tbody", {}, outcomes && drawOutcomes(outcomes)))));
 	}
 
-	return {
-		element: make("section", { id: "games" },
-			make("dl", { className: "tiles" }, ...[taps, friendships, waiting, steps].map(one => one.element)),
-			more(consoleWords.technical, make("h2", {}, words.parts), parts, make("h2", {}, words.halves), make("table", { className: "board" }, outcomes))),
-		/** What could not be asked stays as it was. @param {import("../lib/messages.js").GetStateResponse} state */
-		show(state) {
-			showPace(state);
-			if (state.outcomes) showOutcomes(state.outcomes);
-			steps.element.hidden &&= !Number(state.steps?.steps); // as in steps.js
-			if (state.steps) steps.set(short.format(Number(state.steps.steps)), words.days({ days: Number(state.steps.days), goals: Number(state.steps.goals) }));
-			const all = standings(state);
-			fill(parts, all, () => all.map(({ fresh, text }) => make("li", { className: fresh ? "fresh" : "" }, text)));
-		},
-	};
+	return { update, draw };
 }

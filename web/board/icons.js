@@ -1,5 +1,7 @@
 /** The icons of the board's pages, as strokes on a grid of 24 by 24. */
 
+import { h } from "../lib/ui/draw.js";
+
 /** @type {Record<import("./router.js").PageName, string>} */
 const paths = {
 	overview: "M3.5 11 12 4l8.5 7M6 9.5V20h4.5v-5h3v5H18V9.5",
@@ -19,11 +21,4 @@ const paths = {
 };
 
 /** @param {import("./router.js").PageName} page */
-export function icon(page) {
-	const [svg, path] = ["svg", "path"].map(name => document.createElementNS("http://www.w3.org/2000/svg", name));
-	svg.setAttribute("viewBox", "0 0 24 24");
-	svg.setAttribute("aria-hidden", "true");
-	path.setAttribute("d", paths[page]);
-	svg.append(path);
-	return svg;
-}
+export const icon = page => h("svg", { viewBox: "0 0 24 24", ariaHidden: "true" }, h("path", { d: paths[page] }));

@@ -1,10 +1,10 @@
 /** The elements and formats that the board's pages share. console.css has their styles. */
 
-import { make } from "../lib/dom.js";
-import { lang, locale } from "../lib/words.js";
+import { h, redraw } from "../lib/ui/draw.js";
+import { locale } from "../lib/words.js";
 import words from "../words/board/console.js";
 
-/** @typedef {Node | string | false | undefined} Child */
+/** @typedef {import("../lib/ui/draw.js").Child} Child */
 
 export const find = (/** @type {string} */ selector) => /** @type {HTMLElement} */ (document.querySelector(selector));
 
@@ -26,49 +26,44 @@ export function pageURL(page, query = {}) {
 export const openPerson = wearer => location.assign(pageURL("desk", { wearer }));
 
 /** A link that looks like a button. @param {string} text @param {string} href @param {boolean} [main] whether it is the main action */
-export const linkButton = (text, href, main = false) => make("a", { href, className: main ? "button act" : "button" }, text);
+export const linkButton = (text, href, main = false) => h("a", { href, className: main ? "button act" : "button" }, text);
 
-/** A page's title and actions. @param {string | Node} title @param {...Child} actions */
-export const pageHeader = (title, ...actions) => make("header", { className: "page-header" }, make("h1", {}, title), make("div", { className: "actions" }, ...actions));
+/** A page's title and actions. @param {Child} title @param {...Child} actions */
+export const pageHeader = (title, ...actions) => h("header", { className: "page-header" }, h("h1", {}, title), h("div", { className: "actions" }, ...actions));
 
 /** A card with a heading. @param {string} title @param {...Child} content */
-export const card = (title, ...content) => make("section", { className: "card" }, make("h2", {}, title), ...content);
+export const card = (title, ...content) => h("section", { className: "card" }, h("h2", {}, title), ...content);
 
 /** A row of buttons. @param {...Child} controls */
-export const actions = (...controls) => make("div", { className: "actions" }, ...controls);
+export const actions = (...controls) => h("div", { className: "actions" }, ...controls);
 
 /** A status label. @param {string} text @param {"" | "good" | "bad"} [tone] */
-export const chip = (text, tone = "") => make("span", { className: `chip ${tone}` }, text);
+export const chip = (text, tone = "") => h("span", { className: `chip ${tone}` }, text);
 
 /** A highlighted message. @param {"info" | "warning" | "error"} tone @param {...Child} content */
-export const callout = (tone, ...content) => make("div", { className: `callout callout-${tone}` }, ...content);
+export const callout = (tone, ...content) => h("div", { className: `callout callout-${tone}` }, ...content);
 
 /** Content that is folded away behind a link. @param {string} label "" for "Learn more" @param {...Child} content */
-export const more = (label, ...content) => make("details", { className: "more" }, make("summary", {}, label || words.more), make("div", { className: "stack" }, ...content));
+export const more = (label, ...content) => h("details", { className: "more" }, h("summary", {}, label || words.more), h("div", { className: "stack" }, ...content));
 
 /** Technical text in English, such as a server's error, folded away for the volunteer. @param {...string} lines */
-export const technical = (...lines) => more(words.technical, ...lines.map(line => make("p", { lang: "en", className: "technical" }, line)));
+export const technical = (...lines) => more(words.technical, ...lines.map(line => h("p", { lang: "en", className: "technical" }, line)));
 
-/** A progress bar with a label, which is hidden while nothing is running. */
-export function progress() {
-	const bar = make("progress"), label = make("span", { role: "status" }), element = make("div", { className: "working", hidden: true }, bar, label);
-	return {
-		element,
-		/** @param {string} text "" hides the bar @param {number} [part] from 0 to 1, if it is known */
-		show(text, part) {
-			[element.hidden, bar.ariaLabel] = [!text, text];
-			if (label.textContent !== text) label.textContent = text;
-			if (part === undefined) bar.removeAttribute("value");
-			else bar.value = part;
-		},
-	};
-}
+/** A progress bar with a label. @param {string} text "" hides the bar @param {number} [part] from 0 to 1, if it is known */
+export const progress = (text, part) => h("div", { className: "working", hidden: !text },
+	h("progress", { ariaLabel: text, value: part }),
+	h("span", { role: "status" }, text));
 
-let doneTimer = 0;
+const announceMs = 6_000;
+let announceTimer = 0;
+
+/** The confirmation that is shown now, or "". */
+export let announced = "";
 
 /** Confirms a finished action for a few seconds, also to a screen reader. @param {string} text */
 export function announce(text) {
-	find("#done").textContent = text;
-	clearTimeout(doneTimer);
-	doneTimer = setTimeout(() => find("#done").replaceChildren(), 6_000);
+	announced = text;
+	redraw();
+	clearTimeout(announceTimer);
+	if (text) announceTimer = setTimeout(announce, announceMs, "");
 }

@@ -1,10 +1,13 @@
-/** Shows the page that the address names, as /board#PAGE or /board#PAGE?QUERY, and renders it whenever the store changes. */
+/** Shows the page that the address names, as /board#PAGE or /board#PAGE?QUERY. */
 
+import { sleep } from "../lib/api.js";
 import { refreshBrand, setTitle } from "../lib/brand.js";
-import { make } from "../lib/dom.js";
+import { reportProblem } from "../lib/ui/action.js";
+import { h, mount, redraw, withProps } from "../lib/ui/draw.js";
+import { Resource } from "../lib/ui/resource.js";
 import words from "../words/board/console.js";
-import { loadZone, zoneVersion } from "./dates.js";
-import { showError } from "./errors.js";
+import { zone } from "./dates.js";
+import { drawError } from "./errors.js";
 import { menu } from "./menu.js";
 import { find } from "./parts.js";
 
@@ -17,11 +20,12 @@ import { find } from "./parts.js";
  */
 /**
  * @typedef {object} Page It is created when it is first opened, and keeps its state while another one is shown.
- * @property {HTMLElement} element it begins with a pageHeader
+ * @property {() => import("../lib/ui/draw.js").Description} draw describes one element that begins with a pageHeader. The store may not be loaded yet
  * @property {import("./store.js").Source[]} [needs] what the store polls while the page is shown. The router reports their errors
- * @property {() => void} [render] shows the store's content, which may not be loaded yet
- * @property {(query: URLSearchParams) => unknown} [open] is called when the page is shown, and when its address changes
- * @property {(round: number) => unknown} [tick] is called after each round of polling
+ * @property {(query: URLSearchParams, left: AbortSignal) => unknown} [open] is called when the page is shown, and when its address changes.
+ *   The signal aborts at the next such change
+ * @property {() => unknown} [update] is called after open and after each change of the store, for requests that depend on it
+ * @property {(round: number) => unknown} [tick] is called at each round of polling
  */
 /** @typedef {keyof typeof words.pages} PageName */
 /** @typedef {keyof typeof words.stages} Stage */
@@ -29,6 +33,7 @@ import { find } from "./parts.js";
 const anyRole = ["register", "support", "audit", "direct"];
 /** The time zone is loaded again once in this many rounds of polling. */
 const zoneRounds = 15;
+const zoneWaitMs = 5_000;
 
 /**
  * The pages in the order of the menu. Each one's code is loaded on demand.
@@ -55,68 +60,84 @@ const pages = {
 export function startRouter(board, signOut) {
 	const { store, may, operator: { ended: signal } } = board;
 	const allowed = /** @type {PageName[]} */ (Object.keys(pages)).filter(name => may(...pages[name].roles));
-	const side = menu(board, allowed.map(name => ({ name, stage: pages[name].stage })), signOut), failure = make("div", { className: "error", role: "alert" });
-	/** @type {Map<PageName, Page>} */
+	const side = menu(board, allowed.map(name => ({ name, stage: pages[name].stage })), signOut);
+	const code = new Resource(loadPage);
+	/** The pages that have been opened. A hidden page stays as it was last drawn. @type {Map<PageName, { page: Page, drawn?: ReturnType<Page["draw"]> }>} */
 	const created = new Map();
-	/** @type {Page | undefined} */
+	/** @type {{ name: PageName, page: Page, left: AbortController } | undefined} */
 	let current;
-	let turn = 0, round = 0;
+	let round = 0;
 
-	function render() {
-		side.render();
-		const errors = (current?.needs ?? []).filter(source => !side.needs.includes(source)).map(source => store.error(source));
-		showError(failure, errors.find(Boolean));
-		current?.render?.();
+	function drawMain() {
+		const sources = current?.page.needs?.filter(source => !side.needs.includes(source)) ?? [];
+		const error = code.error ? new Error(words.loadFailed) : sources.map(source => store.error(source)).find(Boolean);
+		return [
+			side.drawStatus(),
+			h("div", { className: "error", role: "alert" }, drawError(error)),
+			Array.from(created, ([name, entry]) => {
+				const hidden = name !== current?.name;
+				if (!hidden) entry.drawn = entry.page.draw();
+				return entry.drawn && withProps(entry.drawn, { key: name, hidden });
+			}),
+		];
 	}
-
-	/** After a failure, dates stay in the previous zone until the next attempt. */
-	const refreshZone = () => loadZone().then(() => signal.aborted || render(), () => {});
 
 	function address() {
 		const [, wanted, query = ""] = location.hash.match(/^#?([^?]*)\??(.*)$/) ?? [];
 		return { name: allowed.find(one => one === wanted) ?? allowed[0], query: new URLSearchParams(query) };
 	}
 
-	/** @param {boolean} moveFocus */
-	async function show(moveFocus) {
-		const { name } = address(), mine = ++turn, zoneLoaded = refreshZone();
-		const { page: create } = await pages[name].load().catch(error => {
-			showError(failure, new Error(words.loadFailed));
-			throw error;
-		});
-		if (!zoneVersion) await zoneLoaded;
-		const { name: wanted, query } = address(); // a control may have changed it meanwhile, and an older query would undo that
-		if (mine !== turn || wanted !== name || signal.aborted) return;
-		const page = created.get(name) ?? create(board), changed = page !== current;
-		if (!created.has(name)) find("main").append(page.element);
-		created.set(name, current = page);
-		for (const one of created.values()) one.element.hidden = one !== page;
-		side.select(name);
+	/** @param {{ moveFocus: boolean }} options */
+	async function show({ moveFocus }) {
+		const create = await code.open(address().name);
+		const { name, query } = address(); // a control may have changed it meanwhile, and an older query would undo that
+		if (!create || !code.hasKey(name) || signal.aborted) return;
+		const entry = created.get(name) ?? { page: create(board) };
+		const { page } = entry;
+		const changed = name !== current?.name;
+		const left = new AbortController();
+		created.set(name, entry);
+		current?.left.abort();
+		current = { name, page, left };
 		setTitle(words.pages[name]);
 		if (changed && moveFocus) {
 			find("main").focus({ preventScroll: true });
 			scrollTo(0, 0);
-			dispatchEvent(new CustomEvent("problem")); // clears the previous page's error
+			reportProblem(undefined); // clears the previous page's error
 		}
-		if (changed && may("organiser")) void Promise.all([store.refresh(["StaffService/ListStaff"]), refreshBrand()]); // another organiser may have changed them
+		if (changed && may("organiser")) { // another organiser may have changed these
+			void store.refresh(["StaffService/ListStaff"]);
+			void refreshBrand();
+		}
 		void store.follow([...side.needs, ...page.needs ?? []]);
-		render();
-		await page.open?.(query);
+		redraw();
+		await Promise.all([page.open?.(query, left.signal), page.update?.()]);
 	}
 
-	/** @param {() => unknown} work */
-	const reporting = work => Promise.resolve().then(work).catch(detail => dispatchEvent(new CustomEvent("problem", { detail })));
-
-	addEventListener("hashchange", () => reporting(() => show(true)), { signal });
-	store.addEventListener("change", render, { signal });
-	store.addEventListener("tick", () => {
-		void reporting(() => current?.tick?.(round));
+	function tick() {
+		void reporting(() => current?.page.tick?.(round));
 		side.tick(++round);
-		if (!zoneVersion || round % zoneRounds === 0) void refreshZone();
-	}, { signal });
-	addEventListener("brand", render, { signal });
-	find("#menu").replaceChildren(...side.elements);
-	find("main").replaceChildren(side.status, failure);
+		if (!zone.value || round % zoneRounds === 0) void zone.poll();
+		redraw();
+	}
+
+	addEventListener("hashchange", () => reporting(() => show({ moveFocus: true })), { signal });
+	store.addEventListener("change", () => reporting(() => current?.page.update?.()), { signal });
+	store.addEventListener("tick", tick, { signal });
+	signal.addEventListener("abort", () => current?.left.abort());
+	mount(find("#menu"), () => side.draw(current?.name));
+	mount(find("main"), drawMain);
 	side.tick(round);
-	void reporting(() => show(false));
+	void reporting(() => show({ moveFocus: false }));
 }
+
+/** Loads a page's code. The first page also waits briefly for the time zone, so that no date appears in UTC. @param {PageName} name */
+async function loadPage(name) {
+	const zoneLoaded = zone.refresh();
+	const { page } = await pages[name].load();
+	if (!zone.value) await Promise.race([zoneLoaded, sleep(zoneWaitMs)]);
+	return page;
+}
+
+/** @param {() => unknown} work */
+const reporting = work => Promise.resolve().then(work).catch(reportProblem);

@@ -1,17 +1,17 @@
 /** The board's sign-in screen. It accepts a staff link, a stored enrolment or an operator token. */
 
 import { onWake } from "../lib/api.js";
-import { make } from "../lib/dom.js";
 import { repairLink } from "../lib/rewritten.js";
-import consoleWords from "../words/board/console.js";
+import { focus, h, mount, redraw } from "../lib/ui/draw.js";
 import boardWords from "../words/board/main.js";
 import words from "../words/board/signin.js";
 import { describeError } from "./errors.js";
-import { more } from "./parts.js";
 import { resume } from "./signin/enrolment.js";
 import { useLink } from "./signin/link.js";
+import { acceptDrops, pasteFields } from "./signin/paste.js";
 import { forgetToken, storedToken, useToken } from "./signin/token.js";
 
+/** @import { Attempt } from "./signin/link.js" */
 /**
  * @typedef {object} Operator Whoever is signed in.
  * @property {string} games the event's id
@@ -42,87 +42,84 @@ function removeLink() {
 	if (isLink(location.hash)) history.replaceState(null, "", location.pathname + location.search + replacedPage);
 }
 
-/** The fields for a link, a token or a token's file. @param {(text: string) => void} accept @param {AbortSignal} signal */
-function pasteForm(accept, signal) {
-	const file = make("input", { type: "file", id: "file" }), text = make("input", { id: "token", autocomplete: "off", autocapitalize: "off", spellcheck: false });
-	const acceptFile = async (/** @type {Blob | undefined} */ given) => given && accept(await given.slice(0, 8192).text());
-	text.addEventListener("input", () => {
-		const given = text.value;
-		text.value = "";
-		if (given) accept(given);
-	});
-	file.addEventListener("change", () => acceptFile(file.files?.[0]));
-	addEventListener("dragover", event => event.preventDefault(), { signal });
-	addEventListener("drop", event => {
-		event.preventDefault();
-		void acceptFile(event.dataTransfer?.files[0]);
-	}, { signal });
-	return [make("label", {}, words.paste, text), make("p", { className: "status" }, words.noLink),
-		more(consoleWords.technical, make("p", {}, words.forVolunteer), make("label", {}, words.file, file))];
-}
-
 /**
  * Resolves once someone is signed in. The address then names the page that was being opened.
  * @param {HTMLElement} place @param {string} notice why the previous sign-in has ended
  * @returns {Promise<Operator>}
  */
-export function signIn(place, notice) {
-	const over = new AbortController(), { signal } = over, error = make("p", { role: "alert", className: "error" }, notice);
-	const screen = make("section", { className: "welcome sign-in" }), title = make("h1", {}, words.title);
-	let attempt = new AbortController();
-	place.replaceChildren(screen);
+export async function signIn(place, notice) {
+	/** @type {PromiseWithResolvers<Operator>} */
+	const signedIn = Promise.withResolvers();
+	const over = new AbortController();
+	let running = new AbortController();
+	let error = notice;
+	/** The step on screen. @type {import("../lib/ui/draw.js").View | undefined} */
+	let step;
 
-	/** @type {import("./signin/link.js").Show} */
-	function show(...content) {
-		screen.replaceChildren(title, ...content.flatMap(part => part || []));
-		/** @type {HTMLElement | null} */ (screen.querySelector("input, button"))?.focus();
+	const drawForm = () => [h("p", { role: "alert", className: "error" }, error), h("p", {}, words.openLink), pasteFields(accept)];
+
+	/** @type {Attempt["show"]} */
+	function show(view) {
+		if (view === step) return redraw();
+		step = view;
+		mount(place, () => h("section", { className: "welcome sign-in" }, h("h1", {}, words.title), view()));
+		focus(".sign-in :is(input, button)");
 	}
 
-	return new Promise(resolve => {
-		const form = [error, make("p", {}, words.openLink), ...pasteForm(accept, signal)];
-
-		/** Tries one way of signing in, and abandons the previous one. @param {(retrying: import("./signin/link.js").Retrying) => Promise<Operator | undefined>} work */
-		async function start(work) {
-			attempt.abort();
-			const mine = (attempt = new AbortController()).signal;
-			/** @param {import("../lib/api.js").Refused} [problem] */
-			const failed = problem => mine.aborted || show(make("p", { role: "status" }, waitingText(problem)));
-			const operator = await work({ signal: mine, failed })
-				.catch(problem => void (mine.aborted || (error.textContent = describeError(problem))));
-			if (mine.aborted) return;
-			if (!operator) return error.isConnected || show(...form);
-			removeLink();
-			addEventListener("hashchange", () => isLink(location.hash) && operator.leave(), { signal: operator.ended });
-			over.abort();
-			resolve(operator);
+	/** Tries one way of signing in, and cancels the previous one. @param {(attempt: Attempt) => Promise<Operator | undefined>} work */
+	async function start(work) {
+		running.abort();
+		running = new AbortController();
+		const { signal } = running;
+		/** @type {Attempt} */
+		const attempt = {
+			signal,
+			show: view => signal.aborted || show(view),
+			failed: problem => attempt.show(() => h("p", { role: "status" }, waitingText(problem))),
+		};
+		try {
+			const operator = await work(attempt);
+			if (operator && !signal.aborted) return signedIn.resolve(operator);
+		} catch (problem) {
+			if (!signal.aborted) error = describeError(problem);
 		}
+		attempt.show(drawForm);
+	}
 
-		/** @param {string} text a link or a token */
-		function accept(text) {
-			const given = repairLink(text);
-			error.textContent = "";
-			void start(async retrying => given.includes("#staff=") ? useLink(given, (...content) => retrying.signal.aborted || show(...content), retrying) : useToken(given));
-		}
+	/** @param {string} text a link or a token */
+	function accept(text) {
+		const given = repairLink(text);
+		error = "";
+		redraw();
+		void start(async attempt => given.includes("#staff=") ? useLink(given, attempt) : useToken(given));
+	}
 
-		function acceptAddress() {
-			const { hash } = location;
-			if (!isLink(hash)) return;
-			if (hash.startsWith("#token=")) removeLink(); // a staff link stays until it is used, so that a reload finds it
-			forgetToken();
-			accept(hash);
-		}
+	function acceptAddress() {
+		const { hash } = location;
+		if (!isLink(hash)) return;
+		if (hash.startsWith("#token=")) removeLink(); // a staff link stays until it is used, so that a reload finds it
+		forgetToken();
+		accept(hash);
+	}
 
-		const resumeEnrolment = () => start(async retrying => {
-			const { operator, notice } = await resume(retrying);
-			error.textContent ||= notice;
-			return operator;
-		});
-
-		addEventListener("hashchange", acceptAddress, { signal });
-		onWake(() => error.isConnected && resumeEnrolment(), signal); // another tab may have used a link
-		const token = storedToken();
-		if (isLink(location.hash)) acceptAddress();
-		else if (token) accept(token);
-		else void resumeEnrolment();
+	const resumeEnrolment = () => start(async attempt => {
+		const resumed = await resume(attempt);
+		error ||= resumed.notice;
+		return resumed.operator;
 	});
+
+	mount(place, () => h("section", { className: "welcome sign-in" }));
+	acceptDrops(accept, over.signal);
+	addEventListener("hashchange", acceptAddress, { signal: over.signal });
+	onWake(() => step === drawForm && resumeEnrolment(), over.signal); // another tab may have used a link
+	const token = storedToken();
+	if (isLink(location.hash)) acceptAddress();
+	else if (token) accept(token);
+	else void resumeEnrolment();
+
+	const operator = await signedIn.promise;
+	over.abort();
+	removeLink();
+	addEventListener("hashchange", () => isLink(location.hash) && operator.leave(), { signal: operator.ended });
+	return operator;
 }

@@ -14,13 +14,16 @@ const lookUp = (table, key) => table[key] ?? "";
 
 /**
  * Returns an event as plain sentences. It returns "" if a gateway of another version sends no known details.
- * @param {Message} event @param {Record<string, string>} sports names by id @param {boolean} [named] whether the other person has a name, which replaces their support id
- * @param {import("./desk/copies.js").Editions} [editions]
+ * @param {Message} event @param {Record<string, string>} sports names by id
+ * @param {object} [options]
+ * @param {boolean} [options.named] whether the other person has a name, which replaces their support id
+ * @param {import("./desk/copies.js").Editions} [options.editions]
  * @returns {string}
  */
-export function describeEvent({ detail }, sports, named = false, editions = {}) {
+export function describeEvent({ detail }, sports, { named = false, editions = {} } = {}) {
 	if (!detail) return "";
-	const { peerPin, qr, tappedMs, refusal, medal, background } = detail, type = String(detail.type).replace("EVENT_TYPE_", "");
+	const { peerPin, qr, tappedMs, refusal, medal, background } = detail;
+	const type = String(detail.type).replace("EVENT_TYPE_", "");
 	const wording = detail.moved && lookUp(words.moveEvents, type) || qr && lookUp(words.qrEvents, type) || lookUp(words.events, type);
 	if (!wording) return "";
 	const reason = type === "PIN_RETIRED" ? detail.retirement : detail.revocation;
@@ -34,5 +37,6 @@ export function describeEvent({ detail }, sports, named = false, editions = {}) 
 	});
 	if (!peerPin) return sentence;
 	const time = tappedMs === "0" ? words.timeUnknown : formatTime(tappedMs, "short");
-	return (named ? (qr ? words.qrTapAt : words.tapAt)({ time }) : (qr ? words.qrTap : words.tap)({ pin: grouped(peerPin), time })) + sentence;
+	if (named) return (qr ? words.qrTapAt : words.tapAt)({ time }) + sentence;
+	return (qr ? words.qrTap : words.tap)({ pin: grouped(peerPin), time }) + sentence;
 }

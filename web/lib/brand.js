@@ -1,6 +1,8 @@
 /** The event's own look: its name, logo, colour, collectibles and teams. web/brand.go generates the data. */
 
 import builtInNames from "../words/collectibles.js";
+import "./polyfill.js";
+import { Resource } from "./ui/resource.js";
 import { lang } from "./words.js";
 
 /**
@@ -16,7 +18,7 @@ const embedded = document.querySelector("script#brand")?.textContent ?? "";
 
 /** Empty until it is loaded. The window gets a "brand" event after each change. @type {Brand} */
 export let brand = { name: "", collectibles: [] };
-/** The text that `brand` was read from. @type {string} */
+/** `brand` as JSON, or "" until it is loaded. @type {string} */
 let json = "";
 /** @type {string | undefined} */
 let pageTitle;
@@ -27,36 +29,43 @@ let loading;
 export let brandRefreshed = Promise.resolve(false);
 /** Whether showBrand has replaced the gateway's look. */
 let replaced = false;
-/** The numbers of the latest request, and of the one whose response is in use. */
-let requested = 0, applied = 0;
 
 /** Resolves to the look as JSON, or to "" after an HTTP error. @param {string} query "?current" bypasses the offline copy */
 export const fetchBrand = query => fetch(`/web/brand.json${query}`, { signal: AbortSignal.timeout(timeoutMs) }).then(r => r.ok ? r.text() : "");
 
-/** Returns whether it succeeded. A failure leaves the look as it is. @param {string} query */
-async function load(query) {
-	try {
-		const turn = ++requested, text = embedded || await fetchBrand(query);
-		if (!text || replaced) return false;
-		if (turn < applied) return true;
-		applied = turn;
-		if (text === json) return true;
-		brand = JSON.parse(text);
-		// The worker's offline copy is out of date too.
-		if (json && navigator.serviceWorker?.controller) navigator.serviceWorker.ready.then(registration => registration.update()).catch(() => {});
-		json = text;
-		dispatchEvent(new Event("brand"));
-		return true;
-	} catch {
-		return false;
-	}
+/** @param {string} query @returns {Promise<Brand>} */
+const read = async query => JSON.parse(embedded || await fetchBrand(query));
+
+/** The gateway's current look. worker.js lets this request through. */
+const current = new Resource(() => read("?current"));
+current.addEventListener("change", () => current.value && adopt(current.value));
+
+/** @param {Brand} look */
+function adopt(look) {
+	const text = JSON.stringify(look);
+	if (replaced || text === json) return;
+	// The worker's offline copy is out of date too.
+	if (json && navigator.serviceWorker?.controller) navigator.serviceWorker.ready.then(registration => registration.update()).catch(() => {});
+	brand = look;
+	json = text;
+	dispatchEvent(new Event("brand"));
+}
+
+async function loadFirst() {
+	const look = await read("").catch(() => undefined);
+	if (json) return;
+	if (look) adopt(look);
+	else loading = undefined;
 }
 
 /** Resolves when the look is known, possibly from the offline copy, or cannot be loaded. */
-export const loadBrand = () => loading ??= load("").then(() => { if (!json) loading = undefined; });
+export const loadBrand = () => loading ??= loadFirst();
 
-/** Asks the gateway for the current look, and resolves to whether that succeeded. worker.js lets this request through. */
-export const refreshBrand = () => brandRefreshed = loadBrand().then(() => load("?current"));
+/** Asks the gateway for the current look, and resolves to whether that succeeded. A failure leaves the look as it is. */
+export const refreshBrand = () => brandRefreshed = loadBrand().then(async () => !!await current.refresh() && !replaced);
+
+/** Asks for the current look, unless a request is in flight. */
+export const pollBrand = () => current.poll();
 
 /** Shows a stored look instead of the gateway's, until the page reloads. @param {Brand} stored */
 export function showBrand(stored) {

@@ -117,7 +117,7 @@ func (c *console) setUp() map[string]string {
 	pia.reads("accepted the test for")
 	pia.enters("Invitation subject", "Welcome aboard, {name}")
 	pia.clicks("Save messages")
-	pia.until(`!` + usable("#mail small", `e.textContent === "Not saved yet"`))
+	pia.until(`!` + usable("#mail-page small", `e.textContent === "Not saved yet"`))
 	pia.reads("Waiting for their invitation: 4")
 	pia.clicks("Send invitations")
 	pia.clicks("Send now")

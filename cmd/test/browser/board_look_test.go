@@ -230,6 +230,47 @@ func TestBoardLook(t *testing.T) {
 	o.clicks("Save anyway")
 	o.servesBrand(`b.teams.length === 4`)
 
+	t.Log("A new team keeps the caret while it is saved")
+	o.hides("Discard")
+	o.clicks("Add a team")
+	o.enters("Name of team 5", "Hooli")
+	saving := o.holdNext("SaveBranding")
+	o.clicks("Save teams")
+	saving.Await()
+	o.click(labelled("Aliases of Hooli"))
+	o.keys("Nuc")
+	saving.Release()
+	o.until(`!document.querySelector(".team-pin:disabled")`)
+	o.keys("leus")
+	o.holds("Aliases of Hooli", "Nucleus")
+
 	o.clicks("Use the volunteer’s version")
 	o.holds("Colour code", "#0b63ce")
+
+	t.Log("A column stays chosen while the file is read again, and a long list is searched")
+	var table strings.Builder
+	table.WriteString("Team,Town\n")
+	for i := range 25 {
+		fmt.Fprintf(&table, "Crew %d,Port %d\n", i, i)
+	}
+	o.choosesFile("#team-list", "crews.csv", table.String())
+	o.reads("25 teams found")
+	const namesColumn = `document.querySelector("dialog select")`
+	reading := o.holdNext("SaveBranding")
+	o.paste(namesColumn, "=2")
+	reading.Await()
+	o.until(namesColumn + `.value === "=2" && document.querySelector("dialog .act").disabled`)
+	reading.Release()
+	o.reads("Port 1")
+	o.clicks("Add these teams")
+	o.clicks("Show more teams")
+	o.until(`document.activeElement.ariaLabel === "Name of team 21"`)
+	o.paste(`document.querySelector(".team-filters input")`, "port 24")
+	o.enters("Name of team 30", "Quay")
+	o.until(`document.querySelectorAll(".teams > li").length === 1`)
+
+	o.pressesLabel("Remove: the logo")
+	o.click(usable("dialog .danger", "true"))
+	o.reads("Start with your logo")
+	o.servesBrand(`!b.logo && !b.logoHasName`)
 }

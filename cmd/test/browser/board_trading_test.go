@@ -119,6 +119,24 @@ func TestBoardTrading(t *testing.T) {
 	ana.wantBrief("main", 120)
 	ana.savePage("trading-empty")
 
+	t.Log("A saved number stays while the refresh is slow, and after an older response")
+	refresh := ana.holdAll("GetTrading")
+	refresh.Await()
+	ana.enters("Expected attendees", "900")
+	ana.clicks("Update rare pins")
+	ana.hides("Discard")
+	wantSaved := func(when string) {
+		t.Helper()
+		if got := evaluate[string](ana.window, labelled("Expected attendees")+".value"); got != "900" {
+			t.Fatalf("%s, the form shows %s attendees, want 900", when, got)
+		}
+		ana.reads("90 copies")
+	}
+	ana.reads("Saved")
+	wantSaved("after the save")
+	refresh.Release()
+	wantSaved("after the older response")
+
 	t.Log("A lost response adds no second place")
 	ana.missesTrading(2)
 	ana.enters("New place", "Acme  booth")

@@ -1,87 +1,141 @@
 /** Draws one person's invitation and account, with the actions that the operator's roles allow. */
 
-import { make } from "../../lib/dom.js";
+import { h } from "../../lib/ui/draw.js";
 import words from "../../words/board/main.js";
 import { formatTime } from "../dates.js";
 import { technical } from "../parts.js";
-import { choice, reasons } from "./action.js";
+import { reasons } from "./action.js";
 import { formatID } from "./format.js";
-import { detailList, joinState, nameOf } from "./invitation.js";
+import { detailList, detailsOf, joinState } from "./invitation.js";
+import { restrictionTag } from "./restriction.js";
 
-/**
- * @typedef {import("../../lib/api.js").Message} Message
- * @typedef {object} Tools
- * @property {import("../board.js").Call} call
- * @property {import("../board.js").May} may
- * @property {(action: import("./action.js").Action) => HTMLElement} act creates an action's button
- * @property {(operator: string) => string} staff describes a member of the staff
- * @property {() => Promise<Record<string, string>>} loadCollectibles returns their names by id
- */
+/** @import { Message } from "../../lib/api.js" */
+/** @import { Child } from "../../lib/ui/draw.js" */
+/** @import { Tools } from "./person.js" */
+/** @typedef {{ wearer: string, invitation?: Message }} Owner the invitation is present only if it has details */
 
-/** @param {Message} invitation @param {string} [name] for an invitation that has none */
-const identity = (invitation, name = words.unnamed) => [make("h2", {}, make("bdi", {}, nameOf(invitation) || name), " ", joinState(invitation)),
-	detailList(invitation, ["organisation", "email", "ticket"])];
+/** @param {string} title @param {Message} [invitation] @param {Child} [tag] */
+const drawIdentity = (title, invitation, tag) => [
+	h("h2", {}, h("bdi", {}, title), invitation && [" ", joinState(invitation)], h("span", {}, tag && [" ", tag])),
+	invitation && detailList(detailsOf(invitation, ["organisation", "email", "ticket"])),
+];
 
-/** @param {HTMLElement} button @param {string} hint */
-const mainAction = (button, hint) => make("p", { className: "main-action" }, button, make("small", {}, hint));
+/** @param {Child} button @param {string} hint */
+const mainAction = (button, hint) => h("p", { className: "main-action" }, button, h("small", {}, hint));
+
+/** The part of a confirmation that has the operator check who is at the desk. @param {Owner} owner */
+const identityCheck = ({ invitation }) => ({
+	details: invitation && detailsOf(invitation),
+	note: invitation ? words.checkByInvitation : words.checkByTimeline,
+	check: words.identityChecked,
+});
 
 /** Someone who has not joined yet. @param {Tools} tools @param {Message} invitation */
-export function drawInvited({ call, act }, invitation) {
-	const { id, cancelled } = invitation, fields = () => [detailList(invitation)];
+export function drawInvited({ call, act, title }, invitation) {
+	const { id, cancelled } = invitation;
+	const details = detailsOf(invitation);
+
 	async function reissue() {
 		const issued = await call("InvitationService/ReissueInvitation", { id });
 		// A recovery code must not be shown without the identity check.
 		return issued.kind === "CODE_KIND_JOIN" ? issued : { notice: words.joinedMeanwhile };
 	}
-	return [...identity(invitation),
-		mainAction(act({ name: cancelled ? "reinstate" : "reissue", style: "primary", fields, run: reissue }), cancelled ? words.reinstateHint : words.reissueHint),
-		make("menu", {}, act({ name: "revoke", style: "danger", fields, run: () => call("InvitationService/RevokeInvitation", { id }) }))];
+
+	return [
+		drawIdentity(title, invitation),
+		mainAction(
+			act({ name: cancelled ? "reinstate" : "reissue", style: "primary", details, run: reissue }),
+			cancelled ? words.reinstateHint : words.reissueHint),
+		h("menu", {}, act({ name: "revoke", style: "danger", details, run: () => call("InvitationService/RevokeInvitation", { id }) })),
+	];
 }
 
-/** A wearer, or a pin that has none. @param {Tools} tools @param {Message} found a FoundWearer @param {string} name @param {Message} [invitation] */
-export function drawAccount({ call, may, act, loadCollectibles }, { wearer, erased, friends, pins, sessions }, name, invitation) {
-	const active = !!wearer && !erased, support = active && may("support"), direct = active && may("direct");
-	const named = invitation && Object.values(invitation.attendee ?? {}).some(Boolean) ? invitation : undefined;
-	const details = () => named ? [detailList(named)] : [];
-	const identityCheck = () => [...details(), make("p", {}, named ? words.checkByInvitation : words.checkByTimeline),
-		make("label", { className: "check" }, make("input", { type: "checkbox", required: true }), words.identityChecked)];
-	const awards = async () => [choice(words.award, { ...words.medals, ...await loadCollectibles() }), reasons("REVOCATION", "fraud", "error")];
+/** @param {Message} pin a FoundPin */
+function pinState({ paired, retired }) {
+	if (retired !== "0") return words.retired;
+	return paired !== "0" ? words.worn : words.unpaired;
+}
 
-	/** Issues the code before it retires the pin, so that no failure leaves the wearer with neither. @param {string} pin @param {string} reason */
-	async function replace(pin, reason) {
-		const issued = await call("MakePairingCode", { wearer });
+/** @param {Tools} tools @param {Owner} owner @param {Message} found a FoundPin */
+function drawPin({ call, may, act }, owner, found) {
+	const { pin, paired, retired } = found;
+	const kind = found.kind === "PIN_KIND_SOFTWARE" ? words.software : words.hardware;
+
+	/** Issues the code before it retires the pin, so that no failure leaves the wearer with neither. @param {string} reason */
+	async function replace(reason) {
+		const issued = await call("MakePairingCode", { wearer: owner.wearer });
 		return call("RetirePin", { pin, reason }).then(() => issued, () => ({ ...issued, warning: words.notRetired }));
 	}
 
-	/** @param {Message} pin a FoundPin */
-	function drawPin({ pin, kind, paired, retired }) {
-		const state = retired !== "0" ? words.retired : paired !== "0" ? words.worn : words.unpaired;
-		return make("li", {}, make("span", {}, make("code", {}, formatID(pin)), ` ${kind === "PIN_KIND_SOFTWARE" ? words.software : words.hardware}, ${state}`),
-			retired === "0" && may("support") && make("menu", {},
-				paired !== "0" && act({
-					name: "replace", id: pin, style: "danger", fields: () => [...identityCheck(), reasons("RETIREMENT", "lost", "faulty")], run: reason => replace(pin, reason),
-				}),
-				act({
-					name: "retire", id: pin, style: "danger", fields: () => [reasons("RETIREMENT", "lost", "returned", "faulty", "compromised")],
-					run: reason => call("RetirePin", { pin, reason }),
-				})));
-	}
+	return h("li", { key: pin },
+		h("span", {}, h("code", {}, formatID(pin)), ` ${kind}, ${pinState(found)}`),
+		retired === "0" && may("support") && h("menu", {},
+			paired !== "0" && act({
+				name: "replace", id: pin, style: "danger", ...identityCheck(owner),
+				choices: () => [reasons("RETIREMENT", "lost", "faulty")],
+				run: ({ reason }) => replace(reason),
+			}),
+			act({
+				name: "retire", id: pin, style: "danger",
+				choices: () => [reasons("RETIREMENT", "lost", "returned", "faulty", "compromised")],
+				run: ({ reason }) => call("RetirePin", { pin, reason }),
+			})));
+}
 
+/** @param {Tools} tools @param {Owner} owner */
+const revokeAwardButton = ({ call, act, loadCollectibles }, { wearer }) => act({
+	name: "award", id: wearer, style: "danger",
+	choices: async () => [
+		{ name: "award", label: words.award, options: { ...words.medals, ...await loadCollectibles() } },
+		reasons("REVOCATION", "fraud", "error"),
+	],
+	run: ({ award, reason }) => call("RevokeAward", { wearer, reason, [award.startsWith("MEDAL_") ? "medal" : "background"]: award }),
+});
+
+/** @param {Message} session */
+const drawSession = ({ pin, usedMs }) => h("li", { key: pin }, words.session({ pin: formatID(pin), time: formatTime(usedMs, "exact") }));
+
+/** The sessions and the rare actions, folded away. @param {Tools} tools @param {Owner} owner @param {Message[]} sessions */
+function drawSessions(tools, owner, sessions) {
+	const { call, may, act } = tools;
+	const { wearer, invitation } = owner;
+	const details = invitation && detailsOf(invitation);
+	return h("details", {},
+		h("summary", {}, words.sessions({ n: sessions.length }), may("support", "direct") && words.else),
+		h("ul", { className: "rows" }, sessions.map(drawSession)),
+		h("menu", {},
+			may("support") && act({ name: "endSessions", run: () => call("EndSessions", { wearer }) }),
+			may("support") && invitation && act({
+				name: "removeDetails", style: "danger", details,
+				run: () => call("InvitationService/RevokeInvitation", { id: invitation.id }),
+			}),
+			may("direct") && revokeAwardButton(tools, owner),
+			may("direct") && act({ name: "erase", id: wearer, style: "danger", details, run: () => call("EraseWearer", { wearer }) })));
+}
+
+/** @param {Message} found a FoundWearer */
+function summarise({ wearer, erased, friends }) {
+	if (erased) return words.erased;
+	return wearer ? words.friends({ n: friends }) : words.unpairedMeans;
+}
+
+/** A wearer, or a pin that has none. @param {Tools} tools @param {import("./record.js").Person} person */
+export function drawAccount(tools, { found = {}, invitation, moderation }) {
+	const { call, may, act, title } = tools;
+	const { wearer, erased, sessions } = found;
+	const active = !!wearer && !erased;
+	const hasDetails = Object.values(invitation?.attendee ?? {}).some(Boolean);
+	const owner = { wearer, invitation: hasDetails ? invitation : undefined };
+	const pins = /** @type {Message[]} */ (found.pins).toSorted((a, b) => b.paired - a.paired);
+	const tag = moderation && restrictionTag(moderation); // on a phone, the restriction's own part is below the fold
 	return [
-		...named ? identity(named, name) : [make("h2", {}, make("bdi", {}, name))],
-		make("p", {}, erased ? words.erased : wearer ? words.friends({ n: friends }) : words.unpairedMeans),
-		...support ? [mainAction(act({ name: "recover", style: "primary", fields: identityCheck, run: () => call("MakePairingCode", { wearer }) }), words.recoverHint)] : [],
-		make("ul", { className: "rows" }, ...pins.toSorted((/** @type {Message} */ a, /** @type {Message} */ b) => b.paired - a.paired).map(drawPin)),
-		make("details", { hidden: !active }, make("summary", {}, words.sessions({ n: sessions.length }), (support || direct) && words.else),
-			make("ul", { className: "rows" }, ...sessions.map((/** @type {Message} */ s) => make("li", {}, words.session({ pin: formatID(s.pin), time: formatTime(s.usedMs, "exact") })))),
-			make("menu", {},
-				support && act({ name: "endSessions", run: () => call("EndSessions", { wearer }) }),
-				support && named && act({ name: "removeDetails", style: "danger", fields: details, run: () => call("InvitationService/RevokeInvitation", { id: named.id }) }),
-				direct && act({
-					name: "award", id: wearer, style: "danger", fields: awards,
-					run: (award, reason) => call("RevokeAward", { wearer, reason, [award.startsWith("MEDAL_") ? "medal" : "background"]: award }),
-				}),
-				direct && act({ name: "erase", id: wearer, style: "danger", fields: details, run: () => call("EraseWearer", { wearer }) }))),
-		...wearer ? [technical(`Wearer id: ${wearer}`)] : [],
+		drawIdentity(title, owner.invitation, tag),
+		h("p", {}, summarise(found)),
+		active && may("support") && mainAction(
+			act({ name: "recover", style: "primary", ...identityCheck(owner), run: () => call("MakePairingCode", { wearer }) }),
+			words.recoverHint),
+		h("ul", { className: "rows" }, pins.map(pin => drawPin(tools, owner, pin))),
+		active && drawSessions(tools, owner, sessions),
+		wearer && technical(`Wearer id: ${wearer}`),
 	];
 }

@@ -1,10 +1,16 @@
 /** Corrects the name on a person's invitation, which their badge prints. */
 
 import { Refused } from "../../lib/api.js";
-import { ask, button, make } from "../../lib/dom.js";
+import { button } from "../../lib/ui/action.js";
+import { ask } from "../../lib/ui/dialog.js";
+import { h } from "../../lib/ui/draw.js";
+import { bind } from "../../lib/ui/edits.js";
 import words from "../../words/board/main.js";
 import { describeError } from "../errors.js";
 import { verbatim } from "./format.js";
+
+/** @import { Message } from "../../lib/api.js" */
+/** @import { Tools } from "./person.js" */
 
 /** @param {unknown} error */
 function explain(error) {
@@ -14,17 +20,22 @@ function explain(error) {
 	return texts[error.metadata.problem ?? error.reason] ?? describeError(error);
 }
 
-/**
- * After a failure, the form reopens as it was typed.
- * @param {import("../board.js").Call} call @param {import("../../lib/api.js").Message} invitation @param {() => Promise<void>} reload
- */
-export const correctNameButton = (call, { id, attendee }, reload) => button(words.correctName.title, async () => {
-	const { title, means, save } = words.correctName, was = attendee?.name ?? "", error = make("p", { className: "error", role: "alert" });
-	const input = make("input", { value: was, required: true, dir: "auto", ...verbatim, autocapitalize: "words" });
-	const label = make("label", {}, words.details.name, input);
-	while (await ask(title, [means], { yes: save }, words.no, label, error)) {
-		error.textContent = await call("OrganiserService/CorrectName", { id, name: input.value, was }).then(() => "", explain);
-		if (!error.textContent) break;
+/** After a failure, the form reopens as it was typed. @param {Tools} tools @param {Message} invitation */
+async function correctName({ call, save }, { id, attendee }) {
+	const { title, means } = words.correctName;
+	const was = String(attendee?.name ?? "");
+	let name = was;
+	let error = "";
+	const content = () => [
+		h("label", {}, words.details.name,
+			h("input", { required: true, dir: "auto", ...verbatim, autocapitalize: "words", ...bind(name, typed => name = typed) })),
+		h("p", { className: "error", role: "alert" }, error),
+	];
+	while (await ask({ title, lines: [means], content, answers: { yes: words.correctName.save }, cancel: words.no })) {
+		error = await save(() => call("OrganiserService/CorrectName", { id, name, was })).then(() => "", explain);
+		if (!error) return;
 	}
-	await reload();
-});
+}
+
+/** @param {Tools} tools @param {Message} invitation */
+export const correctNameButton = (tools, invitation) => button(words.correctName.title, { run: () => correctName(tools, invitation) });

@@ -1,120 +1,149 @@
-/** One person's page: loads their invitation, account and timeline, and reloads them after each action. */
+/** One person's page. Each person who is opened gets their own, so a late response cannot reach someone else's. */
 
-import { translatedName } from "../../lib/brand.js";
-import { fill, make } from "../../lib/dom.js";
+import { reportProblem } from "../../lib/ui/action.js";
+import { ask } from "../../lib/ui/dialog.js";
+import { h } from "../../lib/ui/draw.js";
+import { Resource } from "../../lib/ui/resource.js";
 import words from "../../words/board/main.js";
-import { zoneVersion } from "../dates.js";
+import { describeError } from "../errors.js";
 import { hasSteps } from "../steps.js";
 import { drawAccount, drawInvited } from "./account.js";
-import { actionButton, reasons, showCode } from "./action.js";
-import { describeError } from "../errors.js";
-import { drawBadges, loadBadges } from "./badges.js";
-import { byID, isWholeID } from "./format.js";
+import { actionButton, describeOutcome, showCode } from "./action.js";
+import { drawBadges } from "./badges.js";
 import { historyView } from "./history.js";
 import { nameOf } from "./invitation.js";
-import { knownName, loadNames, operatorLabel, personLabel } from "./names.js";
-import { drawRestriction, restrictionTag } from "./restriction.js";
+import { knownName, operatorLabel, personLabel } from "./names.js";
+import { loadPerson } from "./record.js";
+import { drawRestriction } from "./restriction.js";
 
+/** @import { Description } from "../../lib/ui/draw.js" */
+/** @import { DeskAction } from "./action.js" */
+/** @import { Message, Person } from "./record.js" */
 /**
- * @typedef {import("../../lib/api.js").Message} Message
- *
- * id is a pin id or a wearer id, or an invitation's id until the person joins. A revoked invitation has only its id.
- * @typedef {{ id: string, invitation?: Message, found?: Message, page?: Message, moderation?: Message, badges?: import("./badges.js").Badges, names?: import("./names.js").Names }} Person
+ * @typedef {object} PersonPage
+ * @property {() => string} id it changes from the invitation's to the wearer's when the person joins
+ * @property {() => Promise<void>} load it rejects after a failure
+ * @property {() => Promise<void>} poll
+ * @property {() => Description | undefined} draw
+ */
+/**
+ * @typedef {object} Tools what the parts of the page get, for the person as they are drawn
+ * @property {import("../board.js").Call} call
+ * @property {import("../board.js").May} may
+ * @property {string} title the page's heading
+ * @property {(action: DeskAction) => Description} act draws an action's button
+ * @property {<R>(write: () => Promise<R>) => Promise<R>} save makes a change, and loads the person again
+ * @property {(wearer: string) => unknown} open shows another wearer
+ * @property {(operator: string) => string} staff describes a member of the staff
+ * @property {() => Promise<Record<string, string>>} loadCollectibles returns their names by id
+ */
+/**
+ * @typedef {object} Desk
+ * @property {import("./history.js").Shared} shared
+ * @property {Set<string>} seen receives the person's wearer id and pin ids
+ * @property {Tools["open"]} open
+ * @property {(page: PersonPage) => boolean} isShown
+ * @property {(page: PersonPage) => void} finished is called after each change
  */
 
-/** The name to show to the attendee too, or "". @param {Person} [person] */
-const ownName = person => nameOf(person?.invitation) || knownName(person?.names ?? {}, person?.found?.wearer);
+/** The name to show to the attendee too, or "". @param {Person} person */
+const ownName = ({ invitation, names = {}, found }) => nameOf(invitation) || knownName(names, found?.wearer);
 
-/** The heading of a person's page. @param {Person} [person] */
+/** @param {Person} person */
 function titleOf(person) {
-	const { found, names = {} } = person ?? {};
-	return ownName(person) || (!found ? words.unnamed : found.wearer ? personLabel(names, found.wearer) : words.nobody);
+	const { found, names = {} } = person;
+	if (ownName(person)) return ownName(person);
+	if (!found) return words.unnamed;
+	return found.wearer ? personLabel(names, found.wearer) : words.nobody;
 }
 
-/** @param {import("../router.js").Board} board @param {(wearer: string) => unknown} open shows another wearer */
-export function personPage(board, open) {
-	const { api: { desk: call }, may, store } = board, staff = (/** @type {string} */ name) => operatorLabel(board, name);
-	const head = make("div"), badges = make("div", { id: "badges" }), done = make("p", { role: "status", className: "status" });
-	const restriction = make("div", { id: "restriction" }), mark = make("span");
-	const act = (/** @type {import("./action.js").Action} */ action) => actionButton({ subject: titleOf(current), ...action }, finished);
-	const tools = { call, may, act, staff, loadCollectibles };
-	const history = historyView(tools, open, (friendship, other) => may("direct") && act({
-		name: "friendship", id: friendship, subject: words.pair({ first: titleOf(current), second: other }), style: "danger",
-		fields: () => [reasons("REVOCATION", "fraud", "error")], run: reason => call("RevokeFriendship", { friendship, reason }),
-	}));
-	const element = make("section", { id: "desk", hidden: true }, head, badges, restriction, done, history.element);
-	/** The pin ids and wearer ids that were shown. @type {Set<string>} */
-	const seen = new Set();
-	/** @type {Record<string, string>} */
-	let collectibles = {};
-	/** @type {Person | undefined} */
-	let current;
-	let reloads = 0, shownReload = 0;
+/** @param {Tools} tools @param {Person} person */
+function drawHead(tools, person) {
+	if (person.found) return h("div", { key: "account" }, drawAccount(tools, person));
+	if (person.invitation) return h("div", { key: "invited" }, drawInvited(tools, person.invitation));
+	return h("div", { key: "revoked" }, h("h2", {}, words.revoked));
+}
 
-	async function loadCollectibles() {
-		const { rules } = await call("GetRules");
-		collectibles = Object.fromEntries(rules.sports.map((/** @type {Message} */ s) => [s.id, translatedName({ en: s.english, ja: s.japanese, fr: s.french })]));
-		return collectibles;
+/** Reports a failure after the operator has moved on to someone else. @param {Person} person @param {string} text */
+const showLateOutcome = (person, text) => ask({ title: titleOf(person), lines: [text], cancel: words.close });
+
+/** Loads a resource again, and throws its error. @template T @param {Resource<T>} resource */
+async function reload(resource) {
+	const value = await resource.refresh();
+	if (!value) throw resource.error;
+	return value;
+}
+
+/** @param {import("../router.js").Board} board @param {string} id @param {Desk} desk @returns {PersonPage} */
+export function personPage(board, id, { shared, seen, open, isShown, finished }) {
+	const { api: { desk: call }, may, store } = board;
+	/** @type {Resource<Person>} */
+	const record = new Resource(() => loadPerson(board, history.withOlder() ?? { id }));
+	const history = historyView(call, record, shared);
+	const loadCollectibles = () => reload(shared.collectibles);
+	const staff = (/** @type {string} */ name) => operatorLabel(board, name);
+	const page = { id: () => record.value?.id ?? id, load, poll, draw };
+	let outcome = "";
+
+	record.addEventListener("change", () => {
+		const { wearer, pins = [] } = record.value?.found ?? {};
+		if (wearer) seen.add(wearer);
+		for (const { pin } of pins) seen.add(pin);
+	});
+
+	async function load() {
+		await Promise.all([reload(record), loadCollectibles()]);
 	}
 
-	/** @param {Message} request @returns {Promise<Message | undefined>} */
-	const findInvitation = async request => (await call("InvitationService/FindInvitations", request)).invitations[0];
+	async function poll() {
+		await record.poll();
+		if (record.error) reportProblem(record.error);
+	}
 
-	/** @param {string} id @returns {Promise<Person>} */
-	async function load(id) {
-		if (!isWholeID(id)) {
-			const invitation = await findInvitation({ query: id });
-			return invitation?.wearer ? load(invitation.wearer) : { id, invitation, badges: invitation && await loadBadges(call, { invitation: invitation.id }) };
+	/** @type {Tools["save"]} */
+	async function save(write) {
+		const response = await record.save(write);
+		if (record.error) reportProblem(record.error);
+		finished(page);
+		return response;
+	}
+
+	/** @param {Person} person @param {DeskAction["name"]} name @param {() => Promise<Message>} write */
+	async function perform(person, name, write) {
+		try {
+			const response = await save(async () => {
+				const written = await write();
+				const owner = isShown(page) ? ownName(person) : titleOf(person);
+				if (written.code) await showCode(name, owner, written); // the reload then shows whether the code was used
+				return written;
+			});
+			outcome = response.code ? "" : describeOutcome(name, response);
+			if (response.notice && !isShown(page)) await showLateOutcome(person, response.notice);
+		} catch (error) {
+			if (isShown(page) || board.operator.ended.aborted) throw error;
+			await showLateOutcome(person, describeError(error));
 		}
-		const [found, page] = await Promise.all([call("FindWearer", byID(id)), call("GetTimeline", byID(id)), id === current?.id || loadCollectibles()]);
-		const { wearer } = found, names = loadNames(call, [wearer, ...history.others(id, page)]);
-		if (!may("support") || !wearer || found.erased) return { id, found, page, names: await names };
-		const [invitation, badges, moderation] = await Promise.all([findInvitation({ wearer }), loadBadges(call, { wearer }),
-			call("ModerationService/GetModeration", { wearer }).catch(error => ({ error: describeError(error) }))]); // the other actions work without it
-		return { id, found, page, invitation, badges, moderation, names: await names };
 	}
 
-	/** Shows a person, or hides the page. @param {Person} [person] */
-	function show(person) {
-		if (person?.id !== current?.id) done.textContent = "";
-		current = person;
-		element.hidden = !person;
-		if (!person) return;
-		const { id, invitation, found, page, moderation, names = {} } = person, title = titleOf(person);
-		fill(head, [{ ...found, seq: 0 }, title, invitation, zoneVersion], () =>
-			found ? drawAccount(tools, found, title, invitation) : invitation ? drawInvited(tools, invitation) : [make("h2", {}, words.revoked)]);
-		const tag = moderation && restrictionTag(moderation); // on a phone, the restriction's own part is below the fold
-		head.querySelector("h2")?.append(mark);
-		mark.replaceChildren(...tag ? [" ", tag] : []);
-		fill(badges, [id, title, invitation, person.badges, zoneVersion], () => person.badges ? drawBadges(tools, person, reload) : []);
-		fill(restriction, [id, title, moderation, store.get("StaffService/ListStaff")?.members.length, zoneVersion], () => moderation ? drawRestriction(tools, moderation) : []);
-		history.element.hidden = !page;
-		if (!found || !page) return;
-		history.show(id, page, { names, collectibles, title, steps: hasSteps(store), severalPins: found.pins.length > 1 });
-		for (const one of [found.wearer, ...found.pins.map((/** @type {Message} */ p) => p.pin)]) if (one) seen.add(one);
+	/** @param {Person} person @returns {Tools} */
+	function toolsFor(person) {
+		const title = titleOf(person);
+		/** @type {Tools["act"]} */
+		const act = action => actionButton({ who: title, ...action }, write => perform(person, action.name, write));
+		return { call, may, title, act, save, open, staff, loadCollectibles };
 	}
 
-	async function reload() {
-		if (!current) return;
-		const { id } = current, turn = ++reloads, person = await load(id);
-		if (turn < shownReload || id !== current?.id) return; // a later request has answered first
-		shownReload = turn;
-		show(person);
+	function draw() {
+		const person = record.value;
+		if (!person) return undefined;
+		const tools = toolsFor(person);
+		return h("section", { key: id, id: "desk" },
+			drawHead(tools, person),
+			h("div", { id: "badges" }, person.badges && drawBadges(tools, person)),
+			h("div", { id: "restriction" }, person.moderation && drawRestriction(tools, person.moderation)),
+			h("p", { role: "status", className: "status" }, outcome),
+			person.timeline && history.draw(tools, { withSteps: hasSteps(store) }));
 	}
 
-	/** Moves the focus to the person's name, from which Tab reaches the main action. */
-	function focus() {
-		const heading = head.querySelector("h2");
-		if (heading) Object.assign(heading, { tabIndex: -1, onblur: () => heading.removeAttribute("tabindex") }).focus();
-	}
-
-	/** @param {import("./action.js").ActionName} name @param {Message} response */
-	async function finished(name, response) {
-		if (response.code) await showCode(name, ownName(current), response);
-		await reload();
-		done.textContent = response.code ? "" : response.notice ?? (response.already ? words.already : words.done({ act: words.acts[name][0] }));
-		if (document.activeElement === document.body) focus(); // the button has gone
-	}
-
-	return { element, seen, load, show, reload, focus };
+	return page;
 }

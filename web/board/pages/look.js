@@ -1,7 +1,7 @@
 /** The page "Look and teams". #look?section=teams scrolls to the teams. */
 
-import { brand, refreshBrand } from "../../lib/brand.js";
-import { make } from "../../lib/dom.js";
+import { brand, pollBrand, refreshBrand } from "../../lib/brand.js";
+import { h } from "../../lib/ui/draw.js";
 import consoleWords from "../../words/board/console.js";
 import words from "../../words/board/look.js";
 import { card, pageHeader } from "../parts.js";
@@ -10,44 +10,43 @@ import { collectiblesCard } from "./look/collectibles.js";
 import { colourForm } from "./look/colour.js";
 import { branding } from "./look/items.js";
 import { logoCard } from "./look/logo.js";
+import { Pictures } from "./look/picture.js";
 import { teamsCard } from "./look/teams.js";
 
 /**
  * @typedef {object} Look what the parts of this page share
  * @property {import("../router.js").Board} board
- * @property {Map<string, string>} unsaved the URLs of the pictures that are chosen but not saved, by item
- * @property {(draft: import("../preview.js").Draft) => void} preview changes these parts of the preview
+ * @property {Pictures} pictures
  * @property {ReturnType<typeof phonePreview>["turnTo"]} turnTo
- * @property {() => void} render
  */
 
 /** @param {import("../router.js").Board} board @returns {import("../router.js").Page} */
 export function page(board) {
 	const phone = phonePreview(board);
-	/** @type {import("../preview.js").Draft} */
-	let draft = {};
 	/** @type {Look} */
-	const look = { board, unsaved: new Map(), preview: changes => phone.show(draft = { ...draft, ...changes }), turnTo: phone.turnTo, render };
-	const start = make("p", { className: "lead" }, words.start);
-	const logo = logoCard(look), colour = colourForm(look), collectibles = collectiblesCard(look), teams = teamsCard(look);
-	const content = make("div", { className: "split", hidden: true }, make("div", { className: "stack" },
-		start, logo.element, card(words.colour, colour.element), teams.element, collectibles.element), phone.element);
+	const look = { board, pictures: new Pictures(board), turnTo: phone.turnTo };
+	const logo = logoCard(look);
+	const colour = colourForm(board);
+	const collectibles = collectiblesCard(look);
+	const teams = teamsCard(look);
 
-	function render() {
-		if (!board.store.get(branding)) return;
-		content.hidden = false;
-		for (const part of [logo, colour, collectibles, teams]) part.render();
-		start.hidden = !!brand.logo;
-	}
+	const drawContent = () => h("div", { className: "split" },
+		h("div", { className: "stack" },
+			!brand.logo && h("p", { className: "lead" }, words.start),
+			logo.draw(),
+			card(words.colour, colour.draw()),
+			teams.draw(),
+			collectibles.draw()),
+		phone.draw({ ...logo.draft(), ...colour.draft(), ...teams.draft(), ...collectibles.draft() }));
 
 	return {
-		element: make("div", { id: "look" }, pageHeader(consoleWords.pages.look), content),
+		draw: () => h("div", { id: "look" }, pageHeader(consoleWords.pages.look), board.store.get(branding) && drawContent()),
 		needs: board.may("support", "audit", "direct") ? [branding, "OperatorService/GetRules"] : [branding],
-		render,
-		async open(query) {
+		async open(query, left) {
 			await Promise.all([board.store.refresh([branding]), refreshBrand(), teams.count()]);
-			if (query.get("section") === "teams") teams.show();
+			if (query.get("section") === "teams" && !left.aborted) teams.reveal();
 		},
-		tick: round => Promise.all([refreshBrand(), teams.tick(round)]),
+		update: teams.update,
+		tick: round => Promise.all([pollBrand(), teams.tick(round)]),
 	};
 }

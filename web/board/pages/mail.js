@@ -3,7 +3,7 @@
  * #mail?message=reminder shows the reminder in the editor, and #mail?announcement=ID offers to mail an announcement.
  */
 
-import { make } from "../../lib/dom.js";
+import { h } from "../../lib/ui/draw.js";
 import words from "../../words/board/console.js";
 import { pageHeader } from "../parts.js";
 import { announcementCard } from "./mail/announcement.js";
@@ -14,25 +14,34 @@ import { serverCard } from "./mail/server.js";
 
 /** @param {import("../router.js").Board} board @returns {import("../router.js").Page} */
 export function page(board) {
-	const server = serverCard(board), messages = messagesCard(board), sending = sendingCard(board, server, messages);
-	const announcement = announcementCard(board), attendees = attendeesCard(board, server);
-	const cards = make("div", { className: "stack", hidden: true }, sending.element, announcement.element, server.element, messages.element, attendees.element);
+	const server = serverCard(board);
+	const messages = messagesCard(board);
+	const sending = sendingCard(board, server, messages);
+	const announcement = announcementCard(board);
+	/** Identifies a visit of the page. Each one starts with the cards folded. */
+	let openedMs = 0;
+
+	function drawCards() {
+		const setup = board.store.get("MailService/GetMailSetup");
+		return setup && h("div", { key: openedMs, className: "stack" },
+			sending.draw(setup),
+			announcement.draw(setup),
+			server.draw(setup),
+			setup.problem?.code !== "event_closed" && messages.draw({ suggested: sending.offersInvitations(setup) }),
+			attendeesCard(board, setup, server));
+	}
+
 	return {
-		element: make("div", { id: "mail-page" }, pageHeader(words.pages.mail), cards),
-		needs: ["MailService/GetMailSetup", "MailService/GetMailing", "AttendeeMailService/GetAttendeeMail", "OrganiserService/ListAnnouncements", "GuestService/ListGuestLists"],
-		render() {
-			const setup = board.store.get("MailService/GetMailSetup");
-			if (!setup) return;
-			cards.hidden = false;
-			for (const one of [server, messages, sending, announcement]) one.render(setup);
-			const closed = setup.problem?.code === "event_closed";
-			attendees.render(closed, !!setup.server?.address);
-			messages.element.hidden = closed;
-		},
+		needs: [
+			"MailService/GetMailSetup", "MailService/GetMailing", "AttendeeMailService/GetAttendeeMail", "OrganiserService/ListAnnouncements",
+			"GuestService/ListGuestLists",
+		],
+		draw: () => h("div", { id: "mail-page" }, pageHeader(words.pages.mail), drawCards()),
 		open(query) {
-			for (const one of [server, messages, announcement]) one.open(query);
-			return sending.open(query);
+			openedMs = performance.now();
+			for (const card of [server, messages, announcement, sending]) card.open(query);
 		},
-		tick: round => Promise.all([sending.count(), announcement.tick(round)]),
+		update: announcement.update,
+		tick: round => Promise.all([sending.tick(), messages.tick(), announcement.tick(round)]),
 	};
 }

@@ -1,12 +1,15 @@
 /** The Open joining page: a poster with which anyone can join. #poster?language=LANG chooses the poster's language. */
 
 import { Refused } from "../../lib/api.js";
-import { button, confirmDanger, copy, fill, make } from "../../lib/dom.js";
+import { button } from "../../lib/ui/action.js";
+import { confirmDanger } from "../../lib/ui/dialog.js";
+import { attach, focusIfLost, h } from "../../lib/ui/draw.js";
+import { copyButton } from "../../lib/ui/share.js";
 import { lang, languageNames } from "../../lib/words.js";
 import common from "../../words/board/console.js";
 import words from "../../words/board/poster.js";
-import { editor } from "../editor.js";
-import { field, FieldErrors, parseCount, select } from "../field.js";
+import { Editor } from "../editor.js";
+import { field, FieldErrors, parseCount } from "../field.js";
 import { actions, announce, callout, card, chip, isLocal, more, pageHeader, pageURL, technical } from "../parts.js";
 import { sheet } from "./poster/sheet.js";
 
@@ -15,7 +18,9 @@ import { sheet } from "./poster/sheet.js";
  * @typedef {import("../../lib/messages.js").PosterAction} Action
  */
 
-const source = "PosterService/GetPoster", defaultCap = 200, maxCap = 100_000;
+const source = "PosterService/GetPoster";
+const defaultCap = 200;
+const maxCap = 100_000;
 
 const linkOf = (/** @type {Poster} */ { link, code }) => link || code && `${location.origin}/#pin=${code}`;
 
@@ -34,99 +39,117 @@ function stateOf({ state, closed, joined, cap, room }) {
 	return joined >= cap || !room ? "full" : "on";
 }
 
-/** @param {Poster} poster @returns {string[][]} each warning, followed by any details for the volunteer */
-function warningsOf(poster) {
+/** @param {string} text @param {string} [details] for the volunteer */
+const warning = (text, details) => callout("warning", h("p", {}, text), details && technical(details));
+
+/** @param {Poster} poster */
+function drawWarnings(poster) {
 	const { state, closed, code, joined, cap, guestPins, room } = poster;
-	if (closed) return [];
-	return [
-		state === "POSTER_STATE_RESTORED" ? [words.restored] : [],
-		guestPins ? [] : [words.noGuestPins, "Raise --guest-pins above 0."],
-		guestPins && code && room < cap - joined ? [words.littleRoom({ room }), `Raise --guest-pins to at least ${guestPins + cap - joined - room}.`] : [],
-		code && isLocal(linkOf(poster)) ? [words.localLink, "Set --public-url."] : [],
-	].filter(warning => warning.length);
+	const lacking = cap - joined - room;
+	const warnings = closed ? [] : [
+		state === "POSTER_STATE_RESTORED" && warning(words.restored),
+		!guestPins && warning(words.noGuestPins, "Raise --guest-pins above 0."),
+		guestPins > 0 && code && lacking > 0 && warning(words.littleRoom({ room }), `Raise --guest-pins to at least ${guestPins + lacking}.`),
+		code && isLocal(linkOf(poster)) && warning(words.localLink, "Set --public-url."),
+	];
+	return h("div", { className: "stack", role: "status", hidden: !warnings.some(Boolean) }, warnings);
+}
+
+/** @type {Partial<Record<keyof typeof words.states, "good" | "bad">>} */
+const tones = { on: "good", full: "bad" };
+
+/** @param {Poster} poster */
+function drawStatus(poster) {
+	const state = stateOf(poster);
+	const joined = words.joined({ joined: poster.joined, cap: poster.cap });
+	return h("div", { className: "poster-status" },
+		h("p", {}, chip(words.states[state], tones[state]), " ", words.means[state]),
+		(poster.code || poster.joined > 0) && [h("strong", {}, joined), h("progress", { max: poster.cap, value: poster.joined, ariaLabel: joined })]);
 }
 
 /** @param {import("../router.js").Board} board @returns {import("../router.js").Page} */
 export function page(board) {
-	const { api, store, operator: { ended: signal } } = board, current = () => /** @type {Poster} */ (store.get(source));
-	const form = editor(board, {
+	const resource = board.store.resource(source);
+	const preview = sheet();
+	const printed = sheet();
+	let language = lang;
+
+	/** @param {{ version: string, cap?: number, action?: Action }} request */
+	const save = request => resource.save(() => board.api.call("PosterService/SetPoster", request), saved => saved);
+
+	const editor = new Editor(board, {
 		name: "poster-cap",
-		fields: { cap: field(words.cap, make("input", { inputMode: "numeric", autocomplete: "off" }), words.capHint) },
+		labels: { cap: words.cap },
+		source: resource,
 		read() {
-			const poster = store.get(source);
+			const poster = resource.value;
 			return poster && { version: poster.version, values: { cap: String(poster.cap || Math.min(poster.room || defaultCap, defaultCap)) } };
 		},
-		save: (values, version) => api.call("PosterService/SetPoster", { version, cap: parseCap(values.cap), action: current().code ? undefined : "POSTER_ACTION_OPEN" }),
+		save: (values, version) => save({ version, cap: parseCap(values.cap) }),
 	});
-	const submit = /** @type {HTMLElement} */ (form.element.querySelector(".act"));
 
-	/** @param {Poster} seen @param {Action} action @param {string} done */
-	async function act({ version }, action, done) {
-		try {
-			await api.call("PosterService/SetPoster", { version, action });
-			announce(done);
-		} catch (error) {
+	/** @type {import("../editor.js").Options["save"]} */
+	const turnOn = (values, version) => save({ version, cap: parseCap(values.cap), action: "POSTER_ACTION_OPEN" });
+
+	/** @param {Poster} shown @param {Action} action @param {string} done */
+	async function change({ version }, action, done) {
+		await save({ version, action }).catch(error => {
 			throw error instanceof Refused && error.reason === "STALE" ? new Error(words.stale) : error;
-		} finally {
-			await store.refresh();
-		}
+		});
+		announce(done);
 	}
 
-	const pause = button("", () => current().state === "POSTER_STATE_ON"
-		? act(current(), "POSTER_ACTION_PAUSE", words.means.paused) : act(current(), "POSTER_ACTION_OPEN", words.means.on));
-	const revoke = button(words.revoke, async () => {
-		const seen = current();
-		if (!await confirmDanger(words.revokeAsk, words.revokeMeans, words.revokeNow, common.cancel)) return;
-		await act(seen, "POSTER_ACTION_REVOKE", words.revoked);
-		submit.focus();
-	}, { className: "danger" });
-	const copyLink = button(words.copyLink, () => copy(linkOf(current()), copyLink));
-	const printNow = button(words.print, () => printed.drawn.then(() => print()), { className: "act" });
-
-	const choice = select(languageNames, { onchange: () => location.replace(pageURL("poster", { language: choice.value })) });
-	choice.value = lang;
-	const preview = sheet(), printed = sheet(), printout = make("div", { className: "printout poster-printout" }, printed.element);
-	const warnings = make("div", { className: "stack", role: "status" }), status = make("div", { className: "poster-status" }), controls = actions(pause, revoke);
-	const content = make("div", { className: "split", hidden: true },
-		make("div", { className: "stack" }, warnings, card(words.title, status, controls, form.element,
-			more(words.limitsTitle, make("ul", { className: "bullets" }, ...words.limits.map(text => make("li", {}, text)))))),
-		card(words.preview, preview.element, field(words.language, choice).element));
+	/** @param {Poster} shown */
+	async function revoke(shown) {
+		if (!await confirmDanger({ title: words.revokeAsk, lines: words.revokeMeans, confirm: words.revokeNow, cancel: common.cancel })) return;
+		await change(shown, "POSTER_ACTION_REVOKE", words.revoked);
+		focusIfLost("#poster-cap-save");
+	}
 
 	/** @param {Poster} poster */
-	function drawStatus(poster) {
-		const state = stateOf(poster), joined = words.joined({ joined: poster.joined, cap: poster.cap });
-		return [
-			make("p", {}, chip(words.states[state], state === "on" ? "good" : state === "full" ? "bad" : ""), " ", words.means[state]),
-			...poster.code || poster.joined ? [make("strong", {}, joined), make("progress", { max: poster.cap, value: poster.joined, ariaLabel: joined })] : [],
-		];
+	const drawControls = poster => actions(
+		poster.state === "POSTER_STATE_ON"
+			? button(words.pause, { subject: "pause", run: () => change(poster, "POSTER_ACTION_PAUSE", words.means.paused) })
+			: button(words.resume, { subject: "resume", run: () => change(poster, "POSTER_ACTION_OPEN", words.means.on) }),
+		button(words.revoke, { className: "danger", run: () => revoke(poster) }));
+
+	const drawCap = () => editor.field("cap", { hint: words.capHint, inputMode: "numeric", autocomplete: "off" });
+
+	/** @param {Poster} poster */
+	const drawSettings = poster => card(words.title,
+		drawStatus(poster),
+		poster.code && !poster.closed && drawControls(poster),
+		!poster.closed && editor.draw(drawCap, poster.code ? { saveClass: "" } : { saveLabel: words.turnOn, save: turnOn }),
+		more(words.limitsTitle, h("ul", { className: "bullets" }, words.limits.map(text => h("li", {}, text)))));
+
+	/** @param {string} chosen */
+	function chooseLanguage(chosen) {
+		language = chosen;
+		location.replace(pageURL("poster", { language }));
 	}
 
-	function render() {
-		const poster = store.get(source);
-		copyLink.hidden = printNow.hidden = controls.hidden = !poster?.code || poster.closed;
-		if (!poster) return;
-		const link = poster.closed ? "" : linkOf(poster), texts = warningsOf(poster);
-		[content.hidden, warnings.hidden] = [false, !texts.length];
-		fill(warnings, texts, () => texts.map(([text, details]) => callout("warning", make("p", {}, text), details && technical(details))));
-		fill(status, poster, () => drawStatus(poster));
-		form.render();
-		form.element.hidden = poster.closed;
-		fill(submit, !poster.code, () => [new Text(poster.code ? common.save : words.turnOn)]);
-		fill(pause, poster.state, () => [new Text(poster.state === "POSTER_STATE_ON" ? words.pause : words.resume)]);
-		submit.classList.toggle("act", !poster.code);
-		for (const one of [preview, printed]) one.show(link, choice.value);
-		if (!link || !location.hash.startsWith("#poster")) printout.remove();
-		else if (!printout.isConnected) document.body.append(printout); // so the browser's own Print command works too
-	}
+	const activeLink = () => resource.value && !resource.value.closed ? linkOf(resource.value) : "";
+	const drawPrintout = () => activeLink() && h("div", { className: "printout poster-printout" }, printed.draw(activeLink(), language));
 
-	addEventListener("hashchange", () => printout.remove(), { signal });
-	signal.addEventListener("abort", () => printout.remove());
 	return {
-		element: make("div", { id: "poster" }, pageHeader(common.pages.poster, copyLink, printNow), content), needs: [source], render,
-		open(query) {
-			const language = query.get("language") ?? "";
-			if (Object.hasOwn(languageNames, language)) choice.value = language;
-			render();
+		needs: [source],
+		open(query, left) {
+			const wanted = query.get("language") ?? "";
+			if (Object.hasOwn(languageNames, wanted)) language = wanted;
+			attach(drawPrintout, { signal: left }); // so the browser's own Print command works too
+		},
+		draw() {
+			const poster = resource.value;
+			const link = activeLink();
+			return h("div", { id: "poster" },
+				pageHeader(common.pages.poster,
+					link && copyButton({ label: words.copyLink, text: link }),
+					link && button(words.print, { className: "act", run: () => printed.painted().then(() => print()) })),
+				poster && h("div", { className: "split" },
+					h("div", { className: "stack" }, drawWarnings(poster), drawSettings(poster)),
+					card(words.preview,
+						preview.draw(link, language),
+						field({ label: words.language, options: languageNames, value: language, oninput: event => chooseLanguage(event.target.value) }))));
 		},
 	};
 }

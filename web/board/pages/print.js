@@ -1,22 +1,30 @@
 /** The Print page. Its query has kind, paper, language, order and selection, which is a GuestSelection as JSON. */
 
 import { toBase64 } from "../../lib/bytes.js";
-import { button, fill, make } from "../../lib/dom.js";
+import { button } from "../../lib/ui/action.js";
+import { h, redraw, withProps } from "../../lib/ui/draw.js";
+import { bind } from "../../lib/ui/edits.js";
+import { Resource } from "../../lib/ui/resource.js";
 import { lang, languageNames } from "../../lib/words.js";
 import guestWords from "../../words/board/guests.js";
 import words from "../../words/board/print.js";
-import { field, select } from "../field.js";
+import { field } from "../field.js";
 import { actions, callout, card, count, linkButton, pageHeader, pageURL, progress, technical } from "../parts.js";
-import { fetchFiles, saveFile, usualPaper } from "./guests/files.js";
+import { download, fetchFiles, usualPaper } from "./guests/files.js";
 import { explain, filters, isClosed, matching, statusOf } from "./guests/status.js";
 
 /**
  * @import { GuestCount, PrintGuestsResponse } from "../../lib/messages.js"
  * @typedef {keyof typeof words.kinds} Kind
+ * @typedef {{ kind: Kind, selection: string, paper: string, language: string, order: string }} Choices
+ * @typedef {{ choices: Choices, summary: PrintGuestsResponse, counts: GuestCount[], imageURL?: string }} Sample the counts are of the selected guests
  */
 
 const kinds = /** @type {const} */ ({ slips: "PRINT_KIND_SLIPS", badges: "PRINT_KIND_BADGES", buttons: "PRINT_KIND_BUTTONS", table: "PRINT_KIND_TABLE" });
 const kindNames = /** @type {Kind[]} */ (Object.keys(kinds));
+const papers = { a4: "A4", letter: "Letter" };
+const presets = /** @type {const} */ (["all", "not-mailed", "no-address", "not-joined"]);
+const everyone = "{}";
 /** The most guests in one file. */
 const perFile = { slips: 1000, badges: 480, buttons: 480, table: Infinity };
 const howToUse = { slips: `${words.howToPrint} ${words.keepSlips}`, badges: words.howToPrint, buttons: words.howToPrint, table: words.howToMerge };
@@ -24,10 +32,10 @@ const hasLinks = (/** @type {Kind} */ kind) => kind === "slips" || kind === "tab
 
 /** @param {import("../../lib/messages.js").Notice} notice */
 const warning = ({ code, text }) =>
-	code === "local_links" ? callout("warning", make("p", {}, guestWords.localLinks)) : callout("warning", make("p", {}, words.warning), technical(text));
+	code === "local_links" ? callout("warning", h("p", {}, guestWords.localLinks)) : callout("warning", h("p", {}, words.warning), technical(text));
 
-/** Says why guests are left out. @param {Kind} kind @param {GuestCount[]} counts of the selected guests @param {PrintGuestsResponse} summary */
-function reasons(kind, counts, { leftOut, uninvited }) {
+/** Says why guests are left out. @param {Sample} sample */
+function drawReasons({ choices: { kind }, counts, summary: { leftOut, uninvited } }) {
 	/** @type {Map<string, number>} */
 	const found = new Map();
 	for (const one of counts) {
@@ -38,128 +46,175 @@ function reasons(kind, counts, { leftOut, uninvited }) {
 	}
 	if (uninvited) found.set(words.uninvited, uninvited);
 	if (leftOut > uninvited && !hasLinks(kind)) found.set(words.noName, leftOut - uninvited);
-	return Array.from(found, ([reason, n]) => make("li", {}, `${reason}: ${count(n)}`));
+	return Array.from(found, ([reason, n]) => h("li", { key: reason }, `${reason}: ${count(n)}`));
 }
+
+/** @param {Sample} sample */
+function drawSummary(sample) {
+	const { printed, leftOut, notices } = sample.summary;
+	const hasProblems = sample.counts.some(({ state, problem }) => problem && state !== "GUEST_STATE_READY");
+	return [
+		notices.map(notice => withProps(warning(notice), { key: notice.code })),
+		h("p", {}, h("strong", {}, words.included({ n: printed }))),
+		leftOut > 0 && h("div", {}, h("p", {}, words.leftOut({ n: leftOut })), h("ul", { className: "bullets" }, drawReasons(sample))),
+		hasLinks(sample.choices.kind) && hasProblems && actions(linkButton(words.problems, pageURL("guests", { filter: "problems" }))),
+	];
+}
+
+/** @param {Sample} sample */
+const drawSample = ({ choices, imageURL }) => imageURL && h("section", { className: "card print-sample" },
+	h("h2", {}, words.sample),
+	h("img", { alt: words.sampleAlt, src: imageURL }),
+	h("small", {}, words.sampleNote),
+	!hasLinks(choices.kind) && h("small", {}, words.samplePins));
+
+/** @param {File[]} files */
+function drawReceived(files) {
+	if (files.length === 1) return callout("info", h("p", {}, words.downloaded({ name: files[0].name })));
+	return callout("info",
+		h("p", {}, words.severalFiles({ n: files.length })),
+		actions(files.map(file => button(file.name, { key: file.name, run: () => download(file) }))));
+}
+
+/** @param {Sample} sample */
+const hasNoGuests = ({ choices, summary }) => choices.selection === everyone && !summary.printed && summary.leftOut === summary.uninvited;
+
+const drawNoGuests = () => h("section", { className: "card guest-empty" },
+	h("h2", {}, words.nobody),
+	actions(linkButton(guestWords.import, pageURL("guests", { import: "1" }), true), linkButton(words.poster, pageURL("poster"))));
+
+/** It throws if the selection is not JSON. @param {URLSearchParams} query @returns {Choices} */
+const parseChoices = query => ({
+	kind: kindNames.find(name => name === query.get("kind")) ?? "slips",
+	selection: JSON.stringify({ ...JSON.parse(query.get("selection") ?? everyone) }),
+	paper: Object.keys(papers).find(name => name === query.get("paper")) ?? usualPaper,
+	language: Object.keys(languageNames).find(tag => tag === query.get("language")) ?? lang,
+	order: query.get("order") === "name" ? "name" : "surname",
+});
+
+/** @param {Choices} choices */
+const requestOf = ({ kind, selection, paper, language, order }) =>
+	({ selection: JSON.parse(selection), kind: kinds[kind], paper, language, everyone: true, bySurname: order === "surname" });
 
 /** @param {import("../router.js").Board} board @returns {import("../router.js").Page} */
 export function page({ api, store }) {
-	/** @type {Kind} */
-	let kind = "slips";
-	let selection = "{}", linked = "{}", loading = new AbortController(), failed = false;
+	const sample = new Resource(loadSample, { keepPrevious: true });
+	const files = new Resource(loadFiles);
+	let choices = parseChoices(new URLSearchParams());
+	/** The selection of the link that opened the page. It stays in the menu after another one is chosen. */
+	let linked = everyone;
+	/** @type {{ text: string, part?: number }} */
+	let receiving = { text: "" };
 
-	const radios = kindNames.map(value => make("input", { type: "radio", name: "print-kind", value }));
-	const who = make("select"), paper = select({ a4: "A4", letter: "Letter" }), language = select(languageNames), order = select(words.orders);
-	const layout = make("div", { className: "field-row" }, field(words.paper, paper).element, field(words.language, language).element,
-		field(words.order, order).element), surnameNote = make("small", {}, words.bySurname);
-	const choices = card(words.what,
-		make("div", { className: "print-kinds", role: "radiogroup", ariaLabel: words.what }, ...kindNames.map((name, i) =>
-			make("label", {}, radios[i], make("span", {}, make("strong", {}, words.kinds[name][0]), make("small", {}, words.kinds[name][1]))))),
-		field(words.who, who).element, layout, surnameNote);
-	who.addEventListener("change", () => { selection = who.value; }); // a render before the address changes must not undo it
-	choices.addEventListener("change", () => location.replace(pageURL("print", {
-		kind: radios.find(radio => radio.checked)?.value ?? "", selection: who.value === "{}" ? "" : who.value, paper: paper.value, language: language.value,
-		order: order.value,
-	})));
+	/** @param {Choices} wanted @param {AbortSignal} signal @returns {Promise<Sample>} */
+	async function loadSample(wanted, signal) {
+		const request = requestOf(wanted);
+		const [printed, listed] = await Promise.all([
+			fetchFiles(api, { ...request, sample: true }, { signal }),
+			api.call("GuestService/ListGuests", { selection: request.selection, pageSize: 1 }, signal),
+		]);
+		const image = await printed.files[0]?.arrayBuffer();
+		const imageURL = image && `data:image/svg+xml;base64,${toBase64(new Uint8Array(image))}`;
+		return { choices: wanted, summary: printed.summary, counts: matching(listed.counts, request.selection), imageURL };
+	}
 
-	const sample = make("img", { alt: words.sampleAlt }), pinsNote = make("small", {}, words.samplePins);
-	const sampleCard = card(words.sample, sample, make("small", {}, words.sampleNote), pinsNote);
-	const summary = make("div", { className: "stack", role: "status" }), result = make("div", { className: "stack", role: "status" });
-	const working = progress(), failure = make("p", { className: "error", role: "alert" }), howTo = make("p", { className: "quiet" });
-	const download = button("", create, { className: "act" }), closed = callout("info", make("p", {}, words.closed));
-	const request = () => ({
-		selection: JSON.parse(selection), kind: kinds[kind], paper: paper.value, language: language.value, everyone: true, bySurname: order.value === "surname",
-	});
-	const start = make("section", { className: "card guest-empty", hidden: true }, make("h2", {}, words.nobody),
-		actions(linkButton(guestWords.import, pageURL("guests", { import: "1" }), true), linkButton(words.poster, pageURL("poster"))));
-
-	/** @param {PrintGuestsResponse} response @param {GuestCount[]} counts */
-	function showSummary(response, counts) {
-		const { printed, leftOut, uninvited, notices } = response, nobody = !printed && leftOut === uninvited && selection === "{}" && !isClosed(store);
-		[start.hidden, content.hidden] = [!nobody, nobody];
-		summary.replaceChildren(...notices.map(warning), make("p", {}, make("strong", {}, words.included({ n: printed }))));
-		if (leftOut) summary.append(make("div", {}, make("p", {}, words.leftOut({ n: leftOut })), make("ul", { className: "bullets" }, ...reasons(kind, counts, response))));
-		if (hasLinks(kind) && counts.some(({ state, problem }) => problem && state !== "GUEST_STATE_READY")) {
-			summary.append(actions(linkButton(words.problems, pageURL("guests", { filter: "problems" }))));
+	/** @param {Choices} wanted @param {AbortSignal} signal */
+	async function loadFiles(wanted, signal) {
+		/** @param {number} n @param {PrintGuestsResponse} summary */
+		function begun(n, { printed }) {
+			const all = Math.ceil(printed / perFile[wanted.kind]);
+			if (all > 1) receiving = { text: words.receiving({ n, all }), part: (n - 1) / all };
+			redraw();
 		}
-		download.hidden = howTo.hidden = !printed;
+		receiving = { text: words.preparing };
+		return (await fetchFiles(api, requestOf(wanted), { signal, begun })).files;
 	}
 
-	async function load() {
-		loading.abort();
-		const { signal } = loading = new AbortController(), wanted = request();
-		[failed, download.disabled, download.textContent, howTo.textContent] = [false, true, words.kinds[kind][2], howToUse[kind]];
-		surnameNote.hidden = kind === "table" || order.value !== "surname";
-		pinsNote.hidden = hasLinks(kind);
-		result.replaceChildren();
-		try {
-			const [{ summary: response, files: [image] }, { counts }] = await Promise.all([
-				fetchFiles(api, { ...wanted, sample: true }, { signal }), api.call("GuestService/ListGuests", { selection: wanted.selection, pageSize: 1 }, signal)]);
-			const bytes = image && new Uint8Array(await image.arrayBuffer());
-			if (signal.aborted) return;
-			if (bytes) sample.src = `data:image/svg+xml;base64,${toBase64(bytes)}`;
-			[sampleCard.hidden, download.disabled, failure.textContent] = [!bytes, false, ""];
-			showSummary(response, matching(counts, wanted.selection));
-		} catch (error) {
-			if (signal.aborted) return;
-			summary.replaceChildren();
-			[failed, sampleCard.hidden, download.hidden, howTo.hidden, start.hidden, content.hidden] = [true, true, true, true, true, false];
-			if (failure.textContent !== explain(error)) failure.textContent = explain(error);
+	/** @param {Choices} shown */
+	async function create(shown) {
+		files.clear();
+		const received = await files.open(shown);
+		if (received?.length === 1) download(received[0]);
+	}
+
+	/** The labels of the usual selections, by their JSON. */
+	function usualGroups() {
+		const groups = new Map(presets.map(name => [JSON.stringify(filters[name]), String(words.groups[name])]));
+		for (const { name: list } of store.get("GuestService/ListGuestLists")?.lists ?? []) {
+			groups.set(JSON.stringify({ list }), words.onList({ list }));
 		}
+		return groups;
 	}
 
-	async function create() {
-		const { signal } = loading, size = perFile[kind];
-		working.show(words.preparing);
-		failure.textContent = "";
-		try {
-			const { files } = await fetchFiles(api, request(), { signal, begun(n, { printed }) {
-				const all = Math.ceil(printed / size);
-				if (all > 1) working.show(words.receiving({ n, all }), (n - 1) / all);
-			} });
-			if (files.length === 1) saveFile(files[0]);
-			result.replaceChildren(files.length === 1 ? callout("info", make("p", {}, words.downloaded({ name: files[0].name })))
-				: callout("info", make("p", {}, words.severalFiles({ n: files.length })), actions(...files.map(file => button(file.name, () => saveFile(file))))));
-		} catch (error) {
-			if (!signal.aborted) failure.textContent = explain(error);
-		} finally {
-			working.show("");
-		}
+	function followChoices() {
+		if (!usualGroups().has(choices.selection)) linked = choices.selection;
+		files.clear();
+		return sample.open(choices);
 	}
 
-	function render() {
-		const presets = /** @type {const} */ (["all", "not-mailed", "no-address", "not-joined"]).map(name => [JSON.stringify(filters[name]), words.groups[name]]);
-		const lists = (store.get("GuestService/ListGuestLists")?.lists ?? []).map(({ name }) => [JSON.stringify({ list: name }), words.onList({ list: name })]);
-		const options = new Map(/** @type {[string, string][]} */ ([...presets, ...lists]));
-		if (!options.has(selection)) linked = selection;
-		if (!options.has(linked)) options.set(linked, words.selected);
-		fill(who, [...options], () => Array.from(options, ([value, text]) => make("option", { value }, text)));
-		if (who.value !== selection) who.value = selection;
-		closed.hidden = !isClosed(store);
+	/** @param {Partial<Choices>} change */
+	function choose(change) {
+		choices = { ...choices, ...change };
+		history.replaceState(null, "", pageURL("print", { ...choices, selection: choices.selection === everyone ? "" : choices.selection }));
+		return followChoices();
 	}
 
-	sampleCard.classList.add("print-sample");
-	sampleCard.hidden = download.hidden = true;
-	const content = make("div", { className: "split" },
-		make("div", { className: "stack" }, closed, choices, card(words.files, summary, failure, actions(download), working.element, result, howTo)), sampleCard);
+	/** @param {Kind} kind */
+	function drawKind(kind) {
+		const [name, meaning] = words.kinds[kind];
+		return h("label", {},
+			h("input", { type: "radio", name: "print-kind", value: kind, checked: kind === choices.kind, oninput: () => choose({ kind }) }),
+			h("span", {}, h("strong", {}, name), h("small", {}, meaning)));
+	}
+
+	function drawChoices() {
+		const groups = usualGroups();
+		const extra = [choices.selection, linked].find(selection => !groups.has(selection));
+		if (extra) groups.set(extra, words.selected);
+		const onPaper = choices.kind !== "table";
+		return card(words.what,
+			h("div", { className: "print-kinds", role: "radiogroup", ariaLabel: words.what }, kindNames.map(drawKind)),
+			field({ label: words.who, options: groups, ...bind(choices.selection, selection => choose({ selection })) }),
+			onPaper && h("div", { className: "field-row" },
+				field({ label: words.paper, options: papers, ...bind(choices.paper, paper => choose({ paper })) }),
+				field({ label: words.language, options: languageNames, ...bind(choices.language, language => choose({ language })) }),
+				field({ label: words.order, options: words.orders, ...bind(choices.order, order => choose({ order })) })),
+			onPaper && choices.order === "surname" && h("small", {}, words.bySurname));
+	}
+
+	/** @param {Sample | undefined} shown */
+	function drawFiles(shown) {
+		const printable = !!shown?.summary.printed;
+		const label = words.kinds[choices.kind][2];
+		return card(words.files,
+			h("div", { className: "stack", role: "status" }, shown && drawSummary(shown)),
+			h("p", { className: "error", role: "alert" }, explain(sample.error ?? files.error)),
+			actions(printable && button(label, { className: "act", disabled: sample.loading, run: () => create(shown.choices) })),
+			progress(files.loading ? receiving.text : "", receiving.part),
+			h("div", { className: "stack", role: "status" }, files.value && drawReceived(files.value)),
+			printable && h("p", { className: "quiet" }, howToUse[choices.kind]));
+	}
+
+	function drawContent() {
+		const shown = sample.error ? undefined : sample.value;
+		if (shown && hasNoGuests(shown) && !isClosed(store)) return drawNoGuests();
+		return h("div", { className: "split" },
+			h("div", { className: "stack" }, isClosed(store) && callout("info", h("p", {}, words.closed)), drawChoices(), drawFiles(shown)),
+			shown && drawSample(shown));
+	}
+
 	return {
-		element: make("div", { id: "print" }, pageHeader(words.title), start, content),
 		needs: ["GetGames", "GuestService/ListGuestLists"],
-		render,
+		draw: () => h("div", { id: "print" }, pageHeader(words.title), drawContent()),
 		open(query) {
-			kind = kindNames.find(name => name === query.get("kind")) ?? "slips";
-			radios[kindNames.indexOf(kind)].checked = true;
-			[paper.value, language.value] = [query.get("paper") ?? "", query.get("language") ?? ""];
-			[paper.value, language.value, layout.hidden] = [paper.value || usualPaper, language.value || lang, kind === "table"];
-			order.value = query.get("order") === "name" ? "name" : "surname";
 			try {
-				selection = JSON.stringify({ ...JSON.parse(query.get("selection") ?? "{}") });
+				choices = parseChoices(query);
 			} catch {
 				location.replace(pageURL("print"));
 				throw new Error(words.badLink);
 			}
-			render();
-			return load();
+			return followChoices();
 		},
-		tick: () => failed && load(),
+		tick: () => sample.error && sample.poll(),
 	};
 }

@@ -1,76 +1,66 @@
 /** The page "Trading pins": places with their signs, series, and the numbers of packs. */
 
-import { refreshBrand } from "../../lib/brand.js";
-import { button, make } from "../../lib/dom.js";
+import { pollBrand } from "../../lib/brand.js";
+import { Action, button } from "../../lib/ui/action.js";
+import { focusIfLost, h } from "../../lib/ui/draw.js";
 import common from "../../words/board/console.js";
 import words from "../../words/board/trading.js";
 import { foldedCard } from "../folded.js";
 import { actions, announce, callout, pageHeader } from "../parts.js";
-import { branding, moveFocus } from "./look/items.js";
-import { change, source } from "./trading/editions.js";
+import { branding } from "./look/items.js";
+import { Pictures } from "./look/picture.js";
+import { change, setupOf, source } from "./trading/editions.js";
 import { packsForm } from "./trading/forms.js";
+import { Panels } from "./trading/panels.js";
 import { placesCard } from "./trading/places.js";
+import { signPrinter } from "./trading/print.js";
 import { seriesCard } from "./trading/series.js";
 import { startCard } from "./trading/start.js";
 
-/**
- * @typedef {{ element: HTMLElement, render: () => void }} Panel the form of a place, a series or a pin
- * @typedef {object} Trading what the parts of this page share
- * @property {import("../router.js").Board} board
- * @property {Map<string, string>} unsaved the URLs of the pictures that are chosen but not saved, by item
- * @property {() => void} render
- * @property {(key: string) => void} toggle opens or closes a panel. Only one is open at a time
- * @property {(slot: HTMLElement, key: string, create: () => Panel) => boolean} showPanel shows a panel in a slot if it is open, and returns whether it is
- */
+/** @typedef {{ board: import("../router.js").Board, pictures: Pictures, panels: Panels }} Trading what the parts of this page share */
 
 /** @param {import("../router.js").Board} board @returns {import("../router.js").Page} */
 export function page(board) {
-	const { store } = board;
-	/** A closed panel keeps its edits. @type {Map<string, Panel>} */
-	const panels = new Map();
-	let open = "";
 	/** @type {Trading} */
-	const trading = {
-		board, unsaved: new Map(), render,
-		toggle(key) {
-			panels.get(open)?.element.remove();
-			open = open === key ? "" : key;
-			render();
-			panels.get(open)?.element.scrollIntoView({ block: "nearest" });
-		},
-		showPanel(slot, key, create) {
-			if (key !== open) return false;
-			const panel = panels.get(key) ?? create();
-			panels.set(key, panel);
-			if (panel.element.parentNode !== slot) slot.append(panel.element);
-			panel.render();
-			return true;
-		},
-	};
+	const trading = { board, pictures: new Pictures(board), panels: new Panels() };
+	const printer = signPrinter(board);
+	const start = startCard(board);
+	const places = placesCard(trading, printer);
+	const series = seriesCard(trading);
+	const packs = packsForm(board);
+	const switching = new Action();
 
-	/** @param {boolean} on */
-	async function turn(on) {
-		await change(board, editions => void (editions.on = on));
-		(on ? turnOff : turnOn).focus();
+	/** @param {{ on: boolean }} wanted */
+	async function turn({ on }) {
+		await change(board, editions => {
+			editions.on = on;
+		});
+		focusIfLost("#trading-switch");
 		announce(on ? words.isOn : words.isOff);
 	}
-	const turnOn = button(words.turnOn, () => turn(true), { className: "act" }), turnOff = button(words.turnOff, () => turn(false));
-	const off = callout("warning", make("p", {}, words.isOff), actions(turnOn));
-	const start = startCard(board), places = placesCard(trading), series = seriesCard(trading), packs = packsForm(board);
-	const content = make("div", { className: "stack", hidden: true }, off, places.element, series.element,
-		foldedCard(words.packs, packs.element).element, actions(turnOff));
 
-	function render() {
-		const setup = store.get(source), on = !!setup?.editions?.on, starting = start.element.contains(document.activeElement);
-		[start.element.hidden, content.hidden, turnOff.hidden, off.hidden] = [!setup || setup.adopted, !setup?.adopted, !on, on];
-		if (setup) for (const part of setup.adopted ? [places, series, packs] : [start]) part.render();
-		if (starting && setup?.adopted) moveFocus(content);
+	function drawContent() {
+		const { on } = setupOf(board).editions;
+		const toggle = { id: "trading-switch", action: switching, subject: `trading ${on}`, run: () => turn({ on: !on }) };
+		return h("div", { className: "stack" },
+			!on && callout("warning", h("p", {}, words.isOff), actions(button(words.turnOn, { ...toggle, className: "act" }))),
+			places.draw(),
+			series.draw(),
+			foldedCard({ title: words.packs, content: packs.draw() }),
+			actions(on && button(words.turnOff, toggle)));
 	}
 
 	return {
-		element: make("div", { id: "trading" }, pageHeader(common.pages.trading), start.element, content),
-		needs: [source, branding, "RulesService/GetRulesForm"], render,
-		open: start.load,
-		tick: () => Promise.all([refreshBrand(), start.load()]),
+		draw() {
+			const setup = board.store.get(source);
+			return h("div", { id: "trading" }, pageHeader(common.pages.trading), setup && (setup.adopted ? drawContent() : start.draw()));
+		},
+		needs: [source, branding, "RulesService/GetRulesForm"],
+		open(_, left) {
+			printer.open(left);
+			return start.load();
+		},
+		update: start.update,
+		tick: () => Promise.all([pollBrand(), start.load()]),
 	};
 }

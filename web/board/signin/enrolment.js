@@ -2,8 +2,8 @@
 
 import { call, persist, Refused } from "../../lib/api.js";
 import { toBase64URL } from "../../lib/bytes.js";
-import { confirmDanger } from "../../lib/dom.js";
 import { signJWS } from "../../lib/sign.js";
+import { confirmDanger } from "../../lib/ui/dialog.js";
 import words from "../../words/board/signin.js";
 import { isLastOrganiser, labelOf } from "./access.js";
 import { forgetKey, storedKeys } from "./keys.js";
@@ -57,7 +57,8 @@ export async function useKey(stored) {
 			const response = await prove("", proof => call("StaffService/RenewStaffToken", { proof }, { signal: limit() }).catch(error => {
 				throw error instanceof Refused ? error : new Refused({ code: "deadline_exceeded" });
 			}));
-			[token, renewedAt] = [response.token, Date.now()];
+			token = response.token;
+			renewedAt = Date.now();
 			return /** @type {import("./access.js").StaffMember} */ (response.member);
 		} catch (error) {
 			const state = endedState(error);
@@ -90,7 +91,8 @@ export async function useKey(stored) {
 		},
 		async signOut() {
 			const last = member.organiser && isLastOrganiser((await tryCall("ListStaff"))?.members ?? [], stored.id);
-			if (!await confirmDanger(words.signOutTitle, [last ? words.lastOrganiser : words.signOutMeans], words.signOut, words.stay)) return;
+			const lines = [last ? words.lastOrganiser : words.signOutMeans];
+			if (!await confirmDanger({ title: words.signOutTitle, lines, confirm: words.signOut, cancel: words.stay })) return;
 			await tryCall("SignOutStaff"); // if that fails, deleting the key still ends this browser's access
 			await forgetKey(stored.id);
 			end.abort("");

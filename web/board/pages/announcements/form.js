@@ -2,15 +2,18 @@
 
 import { Refused } from "../../../lib/api.js";
 import { toHex } from "../../../lib/bytes.js";
-import { make } from "../../../lib/dom.js";
+import { Action, form, submitButton } from "../../../lib/ui/action.js";
+import { focus, h } from "../../../lib/ui/draw.js";
+import { bind } from "../../../lib/ui/edits.js";
 import words from "../../../words/board/announcements.js";
 import { formatTime, instantOf, localInput } from "../../dates.js";
-import { errorNodes } from "../../errors.js";
+import { drawError } from "../../errors.js";
 import { loadDraft, saveDraft } from "../../drafts.js";
-import { field, FieldErrors, showFieldErrors } from "../../field.js";
+import { field, FieldErrors, fieldErrors, revealInvalid } from "../../field.js";
 import { actions, announce } from "../../parts.js";
 
 /** @typedef {{ text: string, later: boolean, time: string, onWall: boolean }} Values */
+/** @typedef {{ id: string, values: Values }} Draft The id changes with each edit, so pressing again after a lost response posts nothing twice. */
 
 export const source = "OrganiserService/ListAnnouncements";
 const maxLength = 280;
@@ -25,77 +28,76 @@ const newID = () => toHex(crypto.getRandomValues(new Uint8Array(16)));
 function translated(error) {
 	if (!(error instanceof Refused)) return error;
 	if (error.reason === "CLOSED") return new Error(words.finished);
-	const { field: name, problem, limit } = error.metadata, text = words.problems[/** @type {"too_long" | "empty"} */ (problem)];
-	return text ? new FieldErrors({ [name === "due_ms" ? "time" : "text"]: typeof text === "string" ? text : text({ limit }) }) : error;
+	const { field: name, problem, limit } = error.metadata;
+	const text = words.problems[/** @type {"too_long" | "empty"} */ (problem)];
+	if (!text) return error;
+	return new FieldErrors({ [name === "due_ms" ? "time" : "text"]: typeof text === "string" ? text : text({ limit }) });
 }
 
 /** @param {import("../../router.js").Board} board */
 export function announcementForm({ api, store, operator: { games } }) {
-	const fields = {
-		text: field(words.text, make("textarea", { name: "text", rows: 3, dir: "auto" }), " "),
-		onWall: field(words.onWall, make("input", { name: "wall", type: "checkbox" })),
-		later: field(words.later, make("input", { name: "later", type: "checkbox" })),
-		time: field(words.time, make("input", { name: "time", type: "datetime-local" })),
-	};
-	const entries = Object.entries(fields), values = () => /** @type {Values} */ (Object.fromEntries(entries.map(([name, one]) => [name, one.get()])));
-	const counter = /** @type {HTMLElement} */ (fields.text.element.querySelector("small"));
-	const failure = make("p", { className: "error", role: "alert" }), submit = make("button", { className: "act" });
-	const element = make("form", { className: "editor", noValidate: true }, ...entries.map(([, one]) => one.element), failure, actions(submit));
-	/** It changes with each edit, so pressing the button again after a lost response posts nothing twice. */
-	let id = "";
+	const posting = new Action();
+	/** @type {Draft} */
+	let draft = loadDraft(games, draftName) ?? { id: newID(), values: empty };
+	/** @type {Record<string, string>} */
+	let errors = {};
 
-	/** @param {string} nextID */
-	function update(nextID) {
-		const now = values(), length = Array.from(now.text.trim()).length;
-		id = nextID;
-		counter.textContent = words.length({ length, max: maxLength });
-		counter.className = length > maxLength ? "danger" : "";
-		fields.time.element.hidden = !now.later;
-		submit.textContent = now.later ? words.schedule : words.post;
-		saveDraft(games, draftName, now.text ? { id, values: now } : undefined);
+	const focusText = () => focus("#announcements textarea");
+
+	/** @param {Partial<Values>} edits */
+	function change(edits) {
+		draft = { id: newID(), values: { ...draft.values, ...edits } };
+		for (const name of Object.keys(edits)) delete errors[name];
+		saveDraft(games, draftName, draft.values.text ? draft : undefined);
 	}
 
-	/** @param {Values} shown @param {string} [draftID] */
-	function show(shown, draftID = newID()) {
-		for (const [name, value] of Object.entries(shown)) fields[/** @type {keyof Values} */ (name)].set(value);
-		showFieldErrors(fields, undefined);
-		update(draftID);
-	}
-
-	async function post() {
-		const { text, later, time, onWall } = values(), sent = id, dueMs = later ? await instantOf(time) : 0;
+	/** @param {Draft} sent */
+	async function post({ id, values: { text, later, time, onWall } }) {
+		const dueMs = later ? await instantOf(time) : 0;
 		if (Number.isNaN(dueMs)) throw new FieldErrors({ time: words.noTime });
-		const { announcement } = await api.call("OrganiserService/PostAnnouncement", { id: sent, text, dueMs: String(dueMs), onWall }, AbortSignal.timeout(15_000));
-		if (id === sent) show(empty); // otherwise the organiser is already writing the next one
+		const { announcement } = await api.call("OrganiserService/PostAnnouncement", { id, text, dueMs: String(dueMs), onWall });
+		if (draft.id === id) change(empty); // otherwise the organiser is already writing the next one
 		if (announcement) announce(announcement.pending ? words.scheduled({ time: formatTime(announcement.dueMs, "medium") }) : words.posted);
-		await store.refresh([source]);
 	}
 
-	element.addEventListener("input", () => update(newID()));
-	element.addEventListener("submit", async event => {
-		event.preventDefault();
-		if (submit.ariaDisabled === "true") return;
-		[submit.ariaDisabled, failure.textContent] = ["true", ""];
-		showFieldErrors(fields, undefined);
-		await post().catch(caught => {
-			const error = caught?.name === "TimeoutError" ? new Refused({ code: "deadline_exceeded" }) : translated(caught);
-			if (!showFieldErrors(fields, error)) failure.replaceChildren(...errorNodes(error));
-		});
-		submit.ariaDisabled = "false";
-	});
-	const draft = loadDraft(games, draftName);
-	show(draft?.values ?? empty, draft?.id);
+	async function submit() {
+		const sent = draft;
+		errors = {};
+		try {
+			await store.resource(source).save(() => post(sent));
+		} catch (error) {
+			errors = fieldErrors(translated(error));
+			if (!revealInvalid("announcements")) throw translated(error);
+		}
+	}
+
+	/** @param {keyof Values} name @param {Partial<import("../../field.js").Options>} options */
+	const drawField = (name, options) =>
+		field({ label: words[name], error: errors[name], ...bind(draft.values[name], value => change({ [name]: value })), ...options });
+
+	function draw() {
+		const { text, later } = draft.values;
+		const length = Array.from(text.trim()).length;
+		const counter = h("span", { className: length > maxLength ? "danger" : "" }, words.length({ length, max: maxLength }));
+		return form({ className: "editor", noValidate: true, action: posting, run: submit },
+			drawField("text", { name: "text", rows: 3, dir: "auto", hint: counter }),
+			drawField("onWall", { name: "wall" }),
+			drawField("later", { name: "later" }),
+			drawField("time", { name: "time", type: "datetime-local", hidden: !later }),
+			h("p", { className: "error", role: "alert" }, drawError(posting.error)),
+			actions(submitButton(later ? words.schedule : words.post, { action: posting })));
+	}
 
 	return {
-		element,
-		text: () => values().text,
+		draw,
+		focus: focusText,
+		text: () => draft.values.text,
 		/** Replaces the text only. @param {string} text */
-		setText: text => show({ ...values(), text }),
-		focus: fields.text.focus,
+		setText: text => change({ text }),
 		/** Fills in the form to post an announcement again. @param {import("../../../lib/messages.js").Announcement} announcement */
 		edit({ text, onWall, pending, dueMs }) {
-			show({ text, onWall, later: pending, time: pending ? localInput(dueMs) : "" });
-			fields.text.focus();
+			change({ text, onWall, later: pending, time: pending ? localInput(dueMs) : "" });
+			focusText();
 		},
 	};
 }

@@ -1,41 +1,52 @@
 /** The card that offers the ready message after closing: "Save your contacts by DATE". */
 
-import { button, make } from "../../../lib/dom.js";
+import { button } from "../../../lib/ui/action.js";
+import { h, withProps } from "../../../lib/ui/draw.js";
+import { bind } from "../../../lib/ui/edits.js";
 import { lang, languageNames } from "../../../lib/words.js";
 import texts from "../../../words/all/announcements.js";
 import words from "../../../words/board/announcements.js";
 import { formatDay, formatDayIn } from "../../dates.js";
-import { field, select } from "../../field.js";
+import { field } from "../../field.js";
 import { actions, card } from "../../parts.js";
 
-/** @param {ReturnType<typeof import("./form.js").announcementForm>} form */
-export function readyMessage(form) {
-	/** The last whole day before the advised finish, or 0 while the card is hidden. */
-	let dayMs = 0;
+const dayMs = 86_400_000;
+
+/** @param {import("../../store.js").Store} store @param {ReturnType<typeof import("./form.js").announcementForm>} form */
+export function readyMessage(store, form) {
+	let language = lang;
 	/** The text that was last put into the form. A change of language replaces it unless it was edited. */
 	let used = "";
-	const language = select(languageNames, { onchange: () => used && form.text() === used && insert() }), means = make("p");
-	const element = card(words.readyTitle, means, actions(field(words.language, language).element, button(words.useReady, use)));
-	[language.value, element.id, element.hidden] = [lang, "ready-message", true];
+
+	/** A time on the last whole day before the advised finish, or 0 unless the event is closed. */
+	function lastDay() {
+		const lifecycle = store.get("OverviewService/GetOverview")?.lifecycle;
+		if (lifecycle?.stage !== "STAGE_UPLOADING" && lifecycle?.stage !== "STAGE_CLOSED") return 0;
+		return Math.max(store.now(), Number(lifecycle.finishAdvisedMs) - dayMs);
+	}
 
 	function insert() {
-		used = texts[language.value].saveContacts({ date: formatDayIn(dayMs, language.value) });
+		used = texts[language].saveContacts({ date: formatDayIn(lastDay(), language) });
 		form.setText(used);
 	}
 
 	function use() {
-		if (!dayMs) return;
+		if (!lastDay()) return;
 		insert();
 		form.focus();
 	}
 
-	return {
-		element, use,
-		/** @param {import("../../../lib/messages.js").Lifecycle | undefined} lifecycle @param {number} now */
-		render(lifecycle, now) {
-			dayMs = lifecycle?.stage === "STAGE_UPLOADING" || lifecycle?.stage === "STAGE_CLOSED" ? Math.max(now, Number(lifecycle.finishAdvisedMs) - 86_400_000) : 0;
-			element.hidden = !dayMs;
-			means.textContent = words.readyMeans({ day: formatDay(dayMs) });
-		},
-	};
+	/** @param {string} tag */
+	function setLanguage(tag) {
+		language = tag;
+		if (used && form.text() === used) insert();
+	}
+
+	const drawCard = () => card(words.readyTitle,
+		h("p", {}, words.readyMeans({ day: formatDay(lastDay()) })),
+		actions(
+			field({ label: words.language, options: languageNames, ...bind(language, setLanguage) }),
+			button(words.useReady, { subject: "ready message", run: use })));
+
+	return { use, draw: () => lastDay() > 0 && withProps(drawCard(), { id: "ready-message" }) };
 }

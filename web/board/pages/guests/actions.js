@@ -1,29 +1,29 @@
 /** The changes that apply to one guest or to many. */
 
 import { Refused } from "../../../lib/api.js";
-import { ask, confirmDanger } from "../../../lib/dom.js";
+import { ask, confirmDanger } from "../../../lib/ui/dialog.js";
 import words from "../../../words/board/guests.js";
 import { announce } from "../../parts.js";
-import { explain, filters } from "./status.js";
+import { filters, throwExplained } from "./status.js";
 
-/** @typedef {keyof typeof words.actions} Action */
+/** @typedef {keyof typeof words.actions} GuestAction */
 
-/** The guests to whom each action applies. @type {[Action, import("./status.js").Selection][]} */
+/** @type {{ name: GuestAction, appliesTo: import("./status.js").Selection }[]} */
 export const guestActions = [
-	["CONFIRM", { states: ["GUEST_STATE_WITHHELD", "GUEST_STATE_DOUBTFUL", "GUEST_STATE_UNCONFIRMED"] }],
-	["REINSTATE", filters.cancelled],
-	["NEW_LINK", filters["not-joined"]],
-	["CANCEL", filters["not-joined"]],
+	{ name: "CONFIRM", appliesTo: { states: ["GUEST_STATE_WITHHELD", "GUEST_STATE_DOUBTFUL", "GUEST_STATE_UNCONFIRMED"] } },
+	{ name: "REINSTATE", appliesTo: filters.cancelled },
+	{ name: "NEW_LINK", appliesTo: filters["not-joined"] },
+	{ name: "CANCEL", appliesTo: filters["not-joined"] },
 ];
 
-/** Asks whether to apply an action. @param {Action} action @param {string} who */
+/** Asks whether to apply an action. @param {GuestAction} action @param {string} who */
 export async function confirmAction(action, who) {
 	const { effect, yes } = words.actions[action];
-	return action === "CANCEL" || action === "NEW_LINK" ? confirmDanger(yes, [who, effect], yes, words.goBack)
-		: await ask(yes, [who, effect], { yes }, words.goBack) === "yes";
+	const danger = action === "CANCEL" || action === "NEW_LINK";
+	return await ask({ title: yes, lines: [who, effect], answers: { yes }, cancel: words.goBack, danger }) === "yes";
 }
 
-/** @param {import("../../client.js").API} api @param {Action} action @param {import("./status.js").Selection} selection */
+/** @param {import("../../client.js").API} api @param {GuestAction} action @param {import("./status.js").Selection} selection */
 export async function applyAction(api, action, selection) {
 	const { changed } = await api.call("GuestService/ChangeGuests", { selection, action: `GUEST_ACTION_${action}` });
 	announce(words.actions[action].done({ n: changed }));
@@ -32,8 +32,11 @@ export async function applyAction(api, action, selection) {
 /** A sentence about a number, unless that is zero. @param {(values: { n: number }) => string} sentence @param {number} n */
 export const ifAny = (sentence, n) => n ? [sentence({ n })] : [];
 
-/** What deleting guests does to their links, and to their details. @param {number} mailed how many of the links were mailed */
-export const deletionWarnings = mailed => [mailed ? words.delete.mailed({ n: mailed }) : words.delete.notMailed, words.delete.erases];
+/** What deleting guests does to their links. @param {number} mailed how many of the links were mailed */
+export const linkWarning = mailed => mailed ? words.delete.mailed({ n: mailed }) : words.delete.notMailed;
+
+/** @param {{ deleted: number, joined: number }} counts */
+const reportDeletion = ({ deleted, joined }) => announce([words.delete.done({ n: deleted }), ...ifAny(words.delete.joined, joined)].join(" "));
 
 /**
  * Asks whether to delete guests.
@@ -41,12 +44,12 @@ export const deletionWarnings = mailed => [mailed ? words.delete.mailed({ n: mai
  * @returns {Promise<(() => Promise<void>) | undefined>} the function that deletes them, if the organiser agrees
  */
 export async function confirmDeletion(api, selection, name) {
-	const plan = await api.call("OrganiserService/DeleteGuests", { selection, dryRun: true }).catch(error => { throw new Error(explain(error)); });
-	const report = (/** @type {typeof plan} */ { deleted, joined }) => announce([words.delete.done({ n: deleted }), ...ifAny(words.delete.joined, joined)].join(" "));
-	if (!plan.deleted) return async () => report(plan); // they have just joined, or someone else has deleted them
+	const plan = await api.call("OrganiserService/DeleteGuests", { selection, dryRun: true }).catch(throwExplained);
+	if (!plan.deleted) return async () => reportDeletion(plan); // they have just joined, or someone else has deleted them
 	const title = name ? words.delete.titleOne({ name }) : words.delete.title({ n: plan.deleted });
-	if (!await confirmDanger(title, [...deletionWarnings(plan.mailed), ...ifAny(words.delete.joined, plan.joined)], words.delete.yes, words.goBack)) return;
-	return () => api.call("OrganiserService/DeleteGuests", { selection, atMost: plan.deleted }).then(report, error => {
+	const lines = [linkWarning(plan.mailed), words.delete.erases, ...ifAny(words.delete.joined, plan.joined)];
+	if (!await confirmDanger({ title, lines, confirm: words.delete.yes, cancel: words.goBack })) return;
+	return () => api.call("OrganiserService/DeleteGuests", { selection, atMost: plan.deleted }).then(reportDeletion, error => {
 		throw error instanceof Refused && error.reason === "STALE" ? new Error(words.delete.grown) : error;
 	});
 }

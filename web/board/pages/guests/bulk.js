@@ -1,86 +1,121 @@
 /** The selected guests, and the bar with the actions for them. */
 
-import { button, make } from "../../../lib/dom.js";
+import { button } from "../../../lib/ui/action.js";
+import { focus, h, withProps } from "../../../lib/ui/draw.js";
 import words from "../../../words/board/guests.js";
+import { same } from "../../merge.js";
 import { actions, linkButton, pageURL } from "../../parts.js";
 import { applyAction, confirmAction, confirmDeletion, guestActions } from "./actions.js";
-import { filters, matching, total } from "./status.js";
+import { filters, isClosed, matching, total } from "./status.js";
 
-/** @import { Guest, GuestCount, ListGuestsResponse } from "../../../lib/messages.js" */
+/**
+ * @import { Guest, GuestCount } from "../../../lib/messages.js"
+ * @import { Listing } from "./list.js"
+ * @import { Selection } from "./status.js"
+ * @typedef {{ selection: Selection, counts: GuestCount[] }} Selected
+ * @typedef {{ byID: Map<string, Guest>, filter?: Selection }} Picks with a filter, all its matches are selected
+ */
 
 /** The limit of a GuestSelection. */
 const maxIDs = 500;
+/** @type {Picks} */
+const noPicks = { byID: new Map() };
 
-/**
- * @param {import("../../client.js").API} api
- * @param {{ changed: () => void, work: (text: string, task: () => Promise<unknown>) => Promise<void> }} view
- */
-export function bulkBar(api, { changed, work }) {
-	/** @type {Map<string, Guest>} */
-	const picked = new Map();
-	let everyone = false;
-	/** @type {import("./status.js").Selection} */
-	let selection = {};
-	/** @type {GuestCount[]} */
-	let counts = [];
+/** @param {import("../../router.js").Board} board @param {(write: () => Promise<unknown>) => Promise<void>} change changes the guest list */
+export function bulkBar({ api, store }, change) {
+	let picks = noPicks;
+
+	/** @param {Listing} listing */
+	const hasEveryone = ({ selection }) => same(selection, picks.filter);
 
 	function clear() {
-		picked.clear();
-		everyone = false;
-		changed();
+		picks = noPicks;
 	}
 
-	const label = make("strong", { role: "status" }), print = linkButton(words.print, "#"), send = linkButton(words.send, "#", true);
-	print.ariaLabel = words.printSelected; // the menu has a link named Print
-	const widen = button("", () => {
-		everyone = true;
-		changed();
-		none.focus();
-	}, { className: "plain" });
-	const none = button(words.selectNone, clear, { className: "plain" });
-	const buttons = guestActions.map(([action, applies]) => button(words.actions[action].many, async () => {
-		const chosen = selection;
-		if (!await confirmAction(action, words.appliesTo({ n: total(counts, applies) }))) return;
-		await work(words.changing, () => applyAction(api, action, chosen).then(clear));
-	}));
-	const remove = button(words.delete.many, async () => {
+	/** @param {Listing} listing @returns {Selected} */
+	function selectedIn(listing) {
+		if (hasEveryone(listing)) return { selection: listing.selection, counts: matching(listing.page.counts, listing.selection) };
+		const counts = Array.from(picks.byID.values(), ({ state, mail }) => ({ state, mail, problem: false, guests: 1 }));
+		return { selection: { ids: Array.from(picks.byID.keys()) }, counts };
+	}
+
+	/** @param {Listing} listing */
+	function selectEveryone({ selection }) {
+		picks = { ...picks, filter: selection };
+		focus(".bulk .plain");
+	}
+
+	/** @param {import("./actions.js").GuestAction} name @param {Selection} selection @param {number} n */
+	async function apply(name, selection, n) {
+		if (await confirmAction(name, words.appliesTo({ n }))) await change(() => applyAction(api, name, selection).then(clear));
+	}
+
+	/** @param {Selection} selection */
+	async function deleteGuests(selection) {
 		const deleteThem = await confirmDeletion(api, selection);
-		if (deleteThem) await work(words.changing, () => deleteThem().then(clear));
-	});
-	const element = make("div", { className: "bulk", hidden: true }, actions(label, widen, none), actions(...buttons, remove, print, send));
+		if (deleteThem) await change(() => deleteThem().then(clear));
+	}
+
+	/** @param {Selected} selected */
+	const drawChanges = ({ selection, counts }) => [
+		guestActions.map(({ name, appliesTo }) => {
+			const n = total(counts, appliesTo);
+			return n > 0 && button(words.actions[name].many, { run: () => apply(name, selection, n) });
+		}),
+		total(counts) > total(counts, filters.joined) && button(words.delete.many, { run: () => deleteGuests(selection) }),
+	];
+
+	/** @param {Selected} selected */
+	function drawLinks({ selection, counts }) {
+		const query = { selection: JSON.stringify(selection) };
+		const canMail = counts.some(({ state, mail }) => state !== "GUEST_STATE_CANCELLED" && mail !== "MAIL_STATE_NO_ADDRESS");
+		return [
+			withProps(linkButton(words.print, pageURL("print", query)), { ariaLabel: words.printSelected }), // the menu has a link named Print
+			canMail && linkButton(words.send, pageURL("mail", query), true),
+		];
+	}
 
 	return {
-		element, clear,
-		/** @param {Guest} guest */
-		has: guest => everyone || picked.has(guest.id),
-		/** The selected guests, or undefined if there are none. */
-		selection: () => element.hidden ? undefined : selection,
+		clear,
 
-		/** @param {Guest[]} guests @param {boolean} checked @param {Guest[]} page */
-		pick(guests, checked, page) {
-			if (everyone) picked.clear();
-			for (const guest of everyone ? page : []) picked.set(guest.id, guest);
-			everyone = false;
+		/** Each choice replaces this object. */
+		picks: () => picks,
+
+		/** @param {Listing} listing @param {Guest} guest */
+		has: (listing, guest) => hasEveryone(listing) || picks.byID.has(guest.id),
+
+		/** The selected guests, or all that match if none is selected. @param {Listing} listing */
+		selection: listing => picks.byID.size ? selectedIn(listing).selection : listing.selection,
+
+		/** @param {Listing} listing @param {Guest[]} guests @param {boolean} checked */
+		pick(listing, guests, checked) {
+			const byID = new Map(hasEveryone(listing) ? listing.page.guests.map(guest => [guest.id, guest]) : picks.byID);
 			for (const guest of guests) {
-				if (!checked) picked.delete(guest.id);
-				else if (picked.size < maxIDs) picked.set(guest.id, guest);
+				if (!checked) byID.delete(guest.id);
+				else if (byID.size < maxIDs) byID.set(guest.id, guest);
 			}
-			changed();
+			picks = { byID };
 		},
 
-		/** @param {ListGuestsResponse} page @param {import("./status.js").Selection} filter @param {boolean} closed */
-		show(page, filter, closed) {
-			for (const guest of page.guests) if (picked.has(guest.id)) picked.set(guest.id, guest);
-			selection = everyone ? filter : { ids: Array.from(picked.keys()) };
-			counts = everyone ? matching(page.counts, filter) : Array.from(picked.values(), ({ state, mail }) => ({ state, mail, problem: false, guests: 1 }));
-			const n = total(counts), text = (!everyone && n === maxIDs ? words.selectedMost : words.selected)({ n });
-			if (label.textContent !== text) label.textContent = text;
-			[element.hidden, widen.hidden, widen.textContent] = [!n, n >= page.total, words.selectAll({ n: page.total })];
-			buttons.forEach((one, i) => { one.hidden = closed || !total(counts, guestActions[i][1]); });
-			remove.hidden = closed || n === total(counts, filters.joined);
-			const query = { selection: JSON.stringify(selection) };
-			[print.href, send.href] = [pageURL("print", query), pageURL("mail", query)];
-			send.hidden = !counts.some(({ state, mail }) => state !== "GUEST_STATE_CANCELLED" && mail !== "MAIL_STATE_NO_ADDRESS");
+		/** Updates the states of the selected guests. @param {Listing} listing */
+		follow({ page }) {
+			for (const guest of page.guests) {
+				if (picks.byID.has(guest.id)) picks.byID.set(guest.id, guest);
+			}
+		},
+
+		/** @param {Listing} listing */
+		draw(listing) {
+			const selected = selectedIn(listing);
+			const n = total(selected.counts);
+			const all = listing.page.total;
+			const atLimit = !hasEveryone(listing) && n === maxIDs;
+			return h("div", { className: "bulk", hidden: !n },
+				actions(
+					h("strong", { role: "status" }, atLimit ? words.selectedMost({ n }) : words.selected({ n })),
+					n < all && button(words.selectAll({ n: all }), { className: "plain", run: () => selectEveryone(listing) }),
+					button(words.selectNone, { className: "plain", run: clear })),
+				actions(!isClosed(store) && drawChanges(selected), drawLinks(selected)));
 		},
 	};
 }

@@ -1,6 +1,6 @@
 /** The organiser's choices on how an import reads its file: their words, and how they are added and undone. */
 
-import { button, make } from "../../../lib/dom.js";
+import { h } from "../../../lib/ui/draw.js";
 import words from "../../../words/board/guest-import.js";
 import { actions, more } from "../../parts.js";
 import { columnName } from "./notices.js";
@@ -20,7 +20,7 @@ export const noChoices = () => ({ sheet: "", column: [], status: [], skip: [], a
 /** Splits a choice. A status and an answer have their free text first. @param {string} setting @param {string} value */
 export function split(setting, value) {
 	const at = setting === "status" || setting === "answer" ? value.lastIndexOf("=") : value.indexOf("=");
-	return [value.slice(0, at), value.slice(at + 1)];
+	return { left: value.slice(0, at), right: value.slice(at + 1) };
 }
 
 /** The name of the column that a choice refers to by header or by number. @param {string} reference @param {ImportGuestsResponse} response */
@@ -28,7 +28,8 @@ export const referredColumn = (reference, { sample }) => /^\d+$/.test(reference)
 
 /** Describes a choice in words. @param {string} setting @param {string} value @param {ImportGuestsResponse} response */
 export function describe(setting, value, response) {
-	const [left, right] = split(setting, value), field = fieldNames[left];
+	const { left, right } = split(setting, value);
+	const field = fieldNames[left];
 	switch (setting) {
 	case "column":
 		if (right) return words.readAs({ column: referredColumn(right, response), field });
@@ -44,11 +45,11 @@ export function describe(setting, value, response) {
 /**
  * @param {object} state
  * @param {() => ListChoices} state.get returns the choices that add to the list's remembered ones
- * @param {(choices: ListChoices, forget?: boolean) => unknown} state.set
+ * @param {(choices: ListChoices, options?: { forget: boolean }) => unknown} state.set `forget` drops the remembered choices
  * @param {(list: string) => unknown} state.useList
  */
 export function choiceControls({ get, set, useList }) {
-	const reset = () => actions(button(words.reset, () => set(noChoices(), true)));
+	const reset = () => actions(h("button", { type: "button", onclick: () => set(noChoices(), { forget: true }) }, words.reset));
 	const changed = () => JSON.stringify(get()) !== JSON.stringify(noChoices());
 
 	/** Replaces the remembered choices with those that apply to this file, except one. @param {string} choice @param {Setting} setting @param {ImportGuestsResponse} response */
@@ -57,21 +58,30 @@ export function choiceControls({ get, set, useList }) {
 		const unfit = one => notices.some(({ code, text, values }) => code === "choice_not_applied" && (values ? values.choice === one : text.includes(JSON.stringify(one))));
 		const kept = noChoices();
 		for (const key of settings) kept[key] = (choices[key] ?? []).filter(one => !unfit(one) && (key !== setting || one !== choice));
-		return set({ ...kept, sheet: unfit(choices.sheet) ? "" : choices.sheet }, true);
+		return set({ ...kept, sheet: unfit(choices.sheet) ? "" : choices.sheet }, { forget: true });
+	}
+
+	/** @param {string} choice @param {Setting} setting @param {ImportGuestsResponse} response */
+	function drawChoice(choice, setting, response) {
+		const text = describe(setting, choice, response);
+		return h("li", { key: `${setting} ${choice}` },
+			h("span", {}, text),
+			h("button", { type: "button", ariaLabel: `${words.undo}: ${text}`, onclick: () => undo(choice, setting, response) }, words.undo));
 	}
 
 	return {
 		get,
 
 		/** A button that discards the choices, if there are any. */
-		reset: () => changed() ? [reset()] : [],
+		reset: () => changed() && reset(),
 
 		/** Adds values to a setting, and drops those that they contradict. @param {string} setting @param {string[]} values @param {ImportGuestsResponse} response */
 		add(setting, values, response) {
 			if (setting === "list") return useList(values[0]);
 			if (setting === "sheet") return set({ ...noChoices(), sheet: values[0] });
-			const key = /** @type {Setting} */ (setting), subjects = values.map(value => split(key, value)[0]);
-			const same = (/** @type {string} */ value) => subjects.includes(split(key, value)[0]);
+			const key = /** @type {Setting} */ (setting);
+			const subjects = values.map(value => split(key, value).left);
+			const same = (/** @type {string} */ value) => subjects.includes(split(key, value).left);
 			// A new skipped value would replace the remembered ones of its column.
 			const kept = key === "skip" ? [...get().skip, ...response.choices?.skip.filter(same) ?? []] : get()[key].filter(value => !same(value));
 			return set({ ...get(), [key]: Array.from(new Set([...kept, ...values])) });
@@ -79,12 +89,10 @@ export function choiceControls({ get, set, useList }) {
 
 		/** The choices in force, folded away, each with a button that undoes it. @param {ImportGuestsResponse} response */
 		inForce(response) {
-			const choices = response.choices ?? get(), rows = settings.flatMap(setting => (choices[setting] ?? []).map(choice => {
-				const text = describe(setting, choice, response);
-				return make("li", {}, make("span", {}, text), button(words.undo, () => undo(choice, setting, response), { ariaLabel: `${words.undo}: ${text}` }));
-			}));
-			if (choices.sheet) rows.unshift(make("li", {}, make("span", {}, describe("sheet", choices.sheet, response))));
-			return (rows.length > 0 || changed()) && more(words.inForce({ n: rows.length }), make("ul", { className: "lines" }, ...rows), reset());
+			const choices = response.choices ?? get();
+			const rows = settings.flatMap(setting => (choices[setting] ?? []).map(choice => drawChoice(choice, setting, response)));
+			if (choices.sheet) rows.unshift(h("li", { key: "sheet" }, h("span", {}, describe("sheet", choices.sheet, response))));
+			return (rows.length > 0 || changed()) && more(words.inForce({ n: rows.length }), h("ul", { className: "lines" }, rows), reset());
 		},
 	};
 }

@@ -1,190 +1,281 @@
 /** The dialog that shows and edits one guest, or adds one. */
 
 import { Refused } from "../../../lib/api.js";
-import { button, copy, make } from "../../../lib/dom.js";
+import { Action, button, form, submitButton } from "../../../lib/ui/action.js";
+import { showDialog } from "../../../lib/ui/dialog.js";
+import { focus, focusIfLost, h, redraw, withProps } from "../../../lib/ui/draw.js";
+import { bind } from "../../../lib/ui/edits.js";
+import { Resource } from "../../../lib/ui/resource.js";
+import { copyButton } from "../../../lib/ui/share.js";
 import shared from "../../../words/board/console.js";
 import words from "../../../words/board/guests.js";
 import main from "../../../words/board/main.js";
 import { findSamePerson } from "../../desk/sameperson.js";
-import { loadDraft, saveDraft } from "../../drafts.js";
-import { field, FieldErrors, showFieldErrors } from "../../field.js";
+import { field, FieldErrors, fieldErrors } from "../../field.js";
+import { same } from "../../merge.js";
 import { actions, announce, callout, linkButton, openPerson, pageURL, technical } from "../../parts.js";
 import { applyAction, confirmAction, confirmDeletion, guestActions } from "./actions.js";
+import { detailNames, Details, hasJoined } from "./details.js";
 import { explain, isClosed, mailingWarning, nameOf, statusChip, statusOf, statusText } from "./status.js";
 
-/** @import { Attendee, Guest } from "../../../lib/messages.js" */
-
-const keys = /** @type {const} */ (["name", "email", "organisation", "ticket"]);
-/** @param {(key: typeof keys[number]) => string | undefined} value @returns {Attendee} */
-const details = value => ({ name: value("name") ?? "", email: value("email") ?? "", organisation: value("organisation") ?? "", ticket: value("ticket") ?? "" });
+/**
+ * @import { Attendee, Guest } from "../../../lib/messages.js"
+ * @typedef {{ attendee: Attendee, was: Attendee, keepLink: boolean }} Entry what the form holds
+ */
 
 /** Translates the gateway's refusal of a detail. @param {unknown} error */
 function translated(error) {
 	if (!(error instanceof Refused)) return error;
-	const { field: name, problem } = error.metadata, text = /** @type {Record<string, string>} */ (main.detailProblems)[problem];
-	return text ? new FieldErrors({ [name === "name" ? "attendee.name" : name]: text }) : error;
+	const { field: name, problem } = error.metadata;
+	const text = /** @type {Record<string, string>} */ (main.detailProblems)[problem];
+	if (!text) return error;
+	return new FieldErrors({ [name === "name" ? "attendee.name" : name]: text });
+}
+
+/** @param {Guest} guest @param {{ now: number, locked: boolean }} options */
+function drawStatus(guest, { now, locked }) {
+	const status = statusOf(guest);
+	const joined = hasJoined(guest);
+	return h("div", { className: "guest-status" },
+		h("p", {}, statusChip(status, statusText(guest, now)), " ", h("small", {}, guest.lists.join(", ") || words.noList)),
+		h("p", {}, words.statuses[status][1]),
+		!joined && guest.mailFailure && technical(guest.mailFailure),
+		joined && !locked && h("p", { className: "quiet" }, main.correctName.means),
+		!joined && guest.newAddress && h("p", { className: "quiet" }, words.earlierAddress));
+}
+
+/** Draws the invitations that a new person may already have. @param {Guest[]} matches @param {(guest: Guest) => void} choose */
+function drawMatches(matches, choose) {
+	const rows = matches.map(guest => {
+		const { organisation, email, ticket } = guest.attendee ?? {};
+		return h("li", { key: guest.id }, h("button", { type: "button", subject: guest.id, onclick: () => choose(guest) },
+			h("strong", {}, h("bdi", {}, nameOf(guest))),
+			statusChip(statusOf(guest)),
+			h("small", {}, [organisation, email, ticket].map(text => text && h("bdi", {}, text)))));
+	});
+	return callout("warning", h("p", {}, main.alreadyInvited.means), h("ul", { className: "same-person" }, rows));
 }
 
 /**
- * @param {import("../../router.js").Board} board @param {Guest} [guest] undefined adds a person
+ * @param {import("../../router.js").Board} board @param {import("./list.js").Guests} list @param {Guest} [listed] undefined adds a person
  * @returns {Promise<Guest | undefined>} when the dialog closes, the existing guest whom the organiser chose instead of adding a person
  */
-export function guestDialog({ api, store, operator, may }, guest) {
-	const hasJoined = () => guest?.state === "GUEST_STATE_JOINED";
+export async function guestDialog({ api, store, operator, may }, list, listed) {
+	/** It has no value until a new person is added. @type {Resource<Guest>} */
+	const stored = new Resource(load);
+	const matches = new Resource((/** @type {Attendee} */ typed) => findSamePerson(typed, search));
+	const details = new Details(operator.games, listed);
+	const action = new Action();
+	const closed = isClosed(store);
+	let keepLink = false;
+	/** @type {Record<string, string>} */
+	let errors = {};
+	/** What someone else has changed meanwhile. @type {string[]} */
+	let conflict = [];
 	/** @type {Guest | undefined} */
 	let chosen;
-	let offered = false; // whether the existing invitations for the typed details are on screen
-	const draftName = `guest ${guest?.id ?? "new"}`, closed = isClosed(store);
-	/** @type {{ was: Attendee, typed: Attendee } | undefined} */
-	const draft = hasJoined() ? undefined : loadDraft(operator.games, draftName);
-	let was = draft?.was ?? details(key => guest?.attendee?.[key]);
+	let wanted = true;
 
-	const inputs = keys.map(key => make("input", { dir: "auto", autocomplete: "off", spellcheck: false, ...key === "email" && { inputMode: "email", autocapitalize: "off" } }));
-	const fields = Object.fromEntries(keys.map((key, i) => [`attendee.${key}`, field(words.fields[key], inputs[i])]));
-	const typed = () => details(key => inputs[keys.indexOf(key)].value);
-	const keepLink = field(words.keepLink, make("input", { type: "checkbox" }), words.keepLinkHint);
-	const about = make("div", { className: "stack" }), conflict = make("div", { role: "alert" }), failure = make("p", { className: "error", role: "alert" });
-	const title = make("h2", { id: "guest-title", dir: "auto" }), submit = make("button", { className: "act" }, guest ? shared.save : words.addYes);
-	const cancel = button("", finish);
-	const form = make("form", {}, title, about, conflict, ...Object.values(fields).map(one => one.element), keepLink.element, failure, make("menu", {}, cancel, submit));
-	const dialog = make("dialog", { className: "guest-dialog" }, form);
+	const isLocked = () => closed || hasJoined(stored.value) && !may("support");
 
-	function finish() {
-		saveDraft(operator.games, draftName, undefined);
-		dialog.close();
+	async function load() {
+		const { guests } = await api.call("GuestService/ListGuests", { selection: { ids: [stored.value?.id ?? ""] }, everyone: true });
+		if (!guests.length) throw new Error(words.gone);
+		return guests[0];
 	}
 
-	/** @param {Attendee} values */
-	function setTyped(values) {
-		keys.forEach((key, i) => { inputs[i].value = values[key]; });
-		edited();
+	/** @param {string} query */
+	async function search(query) {
+		return (await api.call("GuestService/ListGuests", { selection: { query } })).guests;
 	}
 
-	function edited() {
-		const now = typed(), dirty = keys.some(key => now[key] !== was[key]);
-		saveDraft(operator.games, draftName, dirty ? { was, typed: now } : undefined);
-		keepLink.element.hidden = !was.email || now.email.trim().toLowerCase() === was.email.toLowerCase();
-		cancel.textContent = dirty ? shared.discard : shared.close;
-		if (offered) offer([]);
+	function close() {
+		wanted = false;
+		redraw();
 	}
 
-	/** Shows the invitations that a new person may already have. @param {Guest[]} existing */
-	function offer(existing) {
-		offered = existing.length > 0;
-		submit.textContent = offered ? main.alreadyInvited.someoneElse : words.addYes;
-		submit.classList.toggle("act", !offered);
-		conflict.replaceChildren(...offered ? [callout("warning", make("p", {}, main.alreadyInvited.means), make("ul", { className: "same-person" }, ...existing.map(existingRow)))] : []);
-		conflict.querySelector("button")?.focus();
+	/** @param {Guest} [other] the guest to show instead */
+	function discard(other) {
+		chosen = other;
+		details.discard();
+		close();
 	}
 
-	/** @param {Guest} one */
-	function existingRow(one) {
-		const { organisation, email, ticket } = one.attendee ?? {}, row = button("", () => {
-			chosen = one;
-			finish();
-		});
-		row.append(make("strong", {}, make("bdi", {}, nameOf(one))), statusChip(statusOf(one)),
-			make("small", {}, ...[organisation, email, ticket].map(text => text && make("bdi", {}, text))));
-		return make("li", {}, row);
+	/** @param {keyof Attendee} name @param {string} value */
+	function edit(name, value) {
+		details.edit({ [name]: value });
+		delete errors[`attendee.${name}`];
+		if (matches.value) matches.clear();
 	}
 
-	/** Reads the guest again. Fields that were not edited get the stored values. @returns {Promise<string[]>} what has changed in the others */
-	async function refresh() {
-		const [now] = (await api.call("GuestService/ListGuests", { selection: { ids: [guest?.id ?? ""] }, everyone: true })).guests;
-		if (!now) throw new Error(words.gone);
-		const mine = typed(), before = was;
-		[guest, was] = [now, details(key => now.attendee?.[key])];
-		setTyped(details(key => mine[key] === before[key] || hasJoined() && key !== "name" ? was[key] : mine[key]));
-		describe();
-		return keys.filter(key => was[key] !== before[key]).map(key => shared.theirValue({ field: words.fields[key], value: was[key] }));
+	function followStored() {
+		if (stored.error) throw stored.error;
+		if (stored.value) details.follow(stored.value);
 	}
 
-	/** @param {() => Promise<unknown>} task */
-	async function attempt(task) {
-		failure.textContent = "";
-		await task().catch(error => { failure.textContent = explain(error); });
+	/** Closes the dialog, unless something was typed during the save. @param {Guest} guest @param {Attendee} sent */
+	function finishSave(guest, sent) {
+		details.follow(guest, sent);
+		keepLink = false;
+		conflict = [];
+		if (!details.isEdited) close();
 	}
 
-	/** @param {Guest} one */
-	function controls(one) {
-		const copyLink = button(words.copyLink, () => copy(one.link, copyLink)), query = { selection: JSON.stringify({ ids: [one.id] }) };
-		const changes = guestActions.filter(([, { states }]) => !closed && states?.includes(one.state)).map(([action]) =>
-			button(words.actions[action].one, () => attempt(async () => {
-				if (!await confirmAction(action, nameOf(one))) return;
-				await applyAction(api, action, { ids: [one.id] });
-				await refresh();
-				cancel.focus();
-			})));
-		const remove = !closed && one.state !== "GUEST_STATE_JOINED" && button(words.delete.one, () => attempt(async () => {
-			const deleteThem = await confirmDeletion(api, { ids: [one.id] }, nameOf(one));
-			await deleteThem?.().then(finish);
-		}));
-		const usable = !!one.link && !closed;
-		return actions(usable && copyLink, usable && one.mail !== "MAIL_STATE_NO_ADDRESS" && linkButton(words.sendOne, pageURL("mail", query)),
-			usable && linkButton(words.print, pageURL("print", query)), ...changes, remove,
-			hasJoined() && !closed && !!one.attendee?.name && linkButton(main.badges.print, pageURL("print", { ...query, kind: "badges" })),
-			one.state === "GUEST_STATE_JOINED" && button(words.atDesk, () => openPerson(one.wearer || one.id)));
+	/** Adds a person, unless they may already have an invitation. @param {Attendee} attendee */
+	async function addIfNew(attendee) {
+		matches.clear();
+		const found = await matches.open(attendee);
+		if (!found) throw matches.error;
+		if (!found.length) await add(attendee);
+		else if (same(attendee, details.typed)) focus(".guest-dialog .same-person button");
 	}
 
-	function describe() {
-		const locked = closed || hasJoined() && !may("support");
-		inputs.forEach((input, i) => { input.readOnly = locked || hasJoined() && keys[i] !== "name"; });
-		[title.textContent, submit.hidden] = [guest ? nameOf(guest) : words.add, locked];
-		if (!guest) return about.replaceChildren(make("p", { className: "quiet" }, words.addMeans), mailingWarning(store));
-		const status = statusOf(guest), unused = guest.state !== "GUEST_STATE_JOINED";
-		about.replaceChildren(make("div", { className: "guest-status" },
-			make("p", {}, statusChip(status, statusText(guest, store.now())), " ", make("small", {}, guest.lists.join(", ") || words.noList)),
-			make("p", {}, words.statuses[status][1]),
-			unused && !!guest.mailFailure && technical(guest.mailFailure),
-			!unused && !locked && make("p", { className: "quiet" }, main.correctName.means),
-			unused && guest.newAddress && make("p", { className: "quiet" }, words.earlierAddress)), controls(guest));
+	/** @param {Attendee} attendee */
+	async function add(attendee) {
+		const response = await list.save(() => api.call("GuestService/AddGuest", { attendee }));
+		const guest = /** @type {Guest} */ (response.guest);
+		stored.set(guest);
+		matches.clear();
+		announce(words.added({ name: attendee.name.trim() || attendee.email.trim() }));
+		finishSave(guest, attendee);
 	}
 
-	async function save() {
+	/** @param {Guest} guest @param {Entry} entry @returns {Promise<Guest>} the guest afterwards */
+	async function write(guest, entry) {
+		const { id } = guest;
+		if (!hasJoined(guest)) return /** @type {Guest} */ ((await api.call("GuestService/EditGuest", { id, ...entry })).guest);
+		await api.call("OrganiserService/CorrectName", { id, name: entry.attendee.name, was: entry.was.name });
+		// The gateway may have normalised the name. The save has succeeded even if reading it fails.
+		return load().catch(() => ({ ...guest, attendee: entry.attendee }));
+	}
+
+	/** @param {Guest} guest @param {Entry} entry */
+	async function save(guest, entry) {
 		try {
-			if (!guest && !offered) {
-				offer(await findSamePerson(typed(), async query => (await api.call("GuestService/ListGuests", { selection: { query } })).guests));
-				if (offered) return;
-			}
-			if (guest && hasJoined()) await api.call("OrganiserService/CorrectName", { id: guest.id, name: typed().name, was: was.name });
-			else if (guest) await api.call("GuestService/EditGuest", { id: guest.id, attendee: typed(), was, keepLink: keepLink.get() });
-			else await api.call("GuestService/AddGuest", { attendee: typed() });
-			announce(guest ? shared.saved : words.added({ name: typed().name.trim() || typed().email.trim() }));
-			finish();
+			const saved = await stored.save(() => list.save(() => write(guest, entry)), response => response);
+			announce(shared.saved);
+			finishSave(saved, entry.attendee);
 		} catch (error) {
-			if (showFieldErrors(fields, translated(error))) return;
-			if (!guest || !(error instanceof Refused && ["STALE", "CODE_SPENT"].includes(error.reason))) throw translated(error);
-			const theirs = await refresh();
-			conflict.replaceChildren(callout("warning", make("p", {}, error.reason === "STALE" ? shared.stale : words.joinedMeanwhile), ...theirs.map(text => make("p", {}, text))));
+			if (!(wanted && error instanceof Refused && ["STALE", "CODE_SPENT"].includes(error.reason))) throw error;
+			await stored.refresh();
+			followStored();
+			const changed = detailNames.filter(name => details.was[name] !== entry.was[name]);
+			const theirs = changed.map(name => shared.theirValue({ field: words.fields[name], value: details.was[name] }));
+			conflict = [error.reason === "STALE" ? shared.stale : words.joinedMeanwhile, ...theirs];
 		}
 	}
 
-	// The actions apply to the stored details, which must be the ones on screen.
-	about.addEventListener("click", event => {
-		if (!/** @type {Element} */ (event.target).closest("a, button") || keys.every(key => typed()[key] === was[key])) return;
-		event.preventDefault();
-		event.stopPropagation();
-		failure.textContent = words.saveFirst;
-		submit.focus();
-	}, { capture: true });
-	form.addEventListener("input", edited);
-	form.addEventListener("submit", async event => {
-		event.preventDefault();
-		if (submit.hidden || submit.ariaDisabled === "true") return;
-		submit.ariaDisabled = "true";
-		await attempt(save);
-		submit.ariaDisabled = "false";
+	/** @param {{ guest?: Guest, offered: Guest[] }} shown */
+	async function submit({ guest, offered }) {
+		if (isLocked()) return;
+		const attendee = details.typed;
+		errors = {};
+		try {
+			if (guest) await save(guest, { attendee, was: details.was, keepLink });
+			else if (offered.length) await add(attendee);
+			else await addIfNew(attendee);
+		} catch (error) {
+			errors = fieldErrors(translated(error));
+			const explained = wanted && focus(".guest-dialog [aria-invalid=true]");
+			if (!explained) throw translated(error);
+		}
+	}
+
+	/** @param {import("./actions.js").GuestAction} name @param {Guest} guest */
+	async function change(name, guest) {
+		if (!await confirmAction(name, nameOf(guest))) return;
+		await stored.save(() => list.save(() => applyAction(api, name, { ids: [guest.id] })));
+		followStored();
+		focusIfLost(".guest-dialog menu button");
+	}
+
+	/** @param {Guest} guest */
+	async function deleteGuest(guest) {
+		const deleteThem = await confirmDeletion(api, { ids: [guest.id] }, nameOf(guest));
+		if (!deleteThem) return;
+		await list.save(deleteThem);
+		discard();
+	}
+
+	/** The controls apply to the stored details, which must be the ones on screen. */
+	function refuseUnsaved() {
+		focus(".guest-dialog menu .act");
+		throw new Error(words.saveFirst);
+	}
+
+	/** @param {string} label @param {() => unknown} run */
+	const drawButton = (label, run) => button(label, { action, run: details.isEdited ? refuseUnsaved : run });
+
+	/** @param {string} label @param {string} href */
+	const drawLink = (label, href) => withProps(linkButton(label, href), {
+		onclick(event) {
+			if (!details.isEdited) return;
+			event.preventDefault();
+			void action.run(refuseUnsaved);
+		},
 	});
-	setTyped(draft?.typed ?? was);
-	describe();
-	dialog.setAttribute("aria-labelledby", title.id);
-	document.body.append(dialog);
-	dialog.showModal();
-	const leave = () => dialog.close();
-	addEventListener("hashchange", leave);
-	return new Promise(resolve => dialog.addEventListener("close", () => {
-		removeEventListener("hashchange", leave);
-		dialog.remove();
-		resolve(chosen);
-	}));
+
+	/** @param {Guest} guest */
+	function drawControls(guest) {
+		const query = { selection: JSON.stringify({ ids: [guest.id] }) };
+		const joined = hasJoined(guest);
+		return actions(
+			!closed && guest.link && [
+				details.isEdited ? drawButton(words.copyLink, refuseUnsaved) : copyButton({ label: words.copyLink, text: guest.link }),
+				guest.mail !== "MAIL_STATE_NO_ADDRESS" && drawLink(words.sendOne, pageURL("mail", query)),
+				drawLink(words.print, pageURL("print", query)),
+			],
+			!closed && guestActions.map(({ name, appliesTo }) =>
+				appliesTo.states?.includes(guest.state) && drawButton(words.actions[name].one, () => change(name, guest))),
+			!closed && !joined && drawButton(words.delete.one, () => deleteGuest(guest)),
+			!closed && joined && guest.attendee?.name && drawLink(main.badges.print, pageURL("print", { ...query, kind: "badges" })),
+			joined && drawButton(words.atDesk, () => openPerson(guest.wearer || guest.id)));
+	}
+
+	function drawFields() {
+		const { was, typed } = details;
+		const newAddress = was.email && typed.email.trim().toLowerCase() !== was.email.toLowerCase();
+		return [
+			detailNames.map(name => field({
+				label: words.fields[name],
+				error: errors[`attendee.${name}`],
+				readOnly: isLocked() || hasJoined(stored.value) && name !== "name",
+				dir: "auto", autocomplete: "off", spellcheck: false,
+				...name === "email" && { inputMode: "email", autocapitalize: "off" },
+				...bind(typed[name], value => edit(name, value)),
+			})),
+			newAddress && field({ label: words.keepLink, hint: words.keepLinkHint, ...bind(keepLink, checked => keepLink = checked) }),
+		];
+	}
+
+	/** @param {Guest[]} offered */
+	function drawSubmit(offered) {
+		if (!offered.length) return submitButton(stored.value ? shared.save : words.addYes, { action });
+		return submitButton(main.alreadyInvited.someoneElse, { action, className: "", subject: offered.map(({ id }) => id).join() });
+	}
+
+	function draw() {
+		const guest = stored.value;
+		const offered = matches.value ?? [];
+		const locked = isLocked();
+		return h("dialog", { className: "guest-dialog", "aria-labelledby": "guest-title" },
+			form({ action, run: () => submit({ guest, offered }), onmount: (_, signal) => addEventListener("hashchange", close, { signal }) },
+				h("h2", { id: "guest-title", dir: "auto" }, guest ? nameOf(guest) : words.add),
+				h("div", { className: "stack" },
+					guest && [drawStatus(guest, { now: store.now(), locked }), drawControls(guest)],
+					!guest && [h("p", { className: "quiet" }, words.addMeans), mailingWarning(store)]),
+				h("div", { role: "alert" },
+					offered.length > 0 && drawMatches(offered, discard),
+					conflict.length > 0 && callout("warning", conflict.map(text => h("p", {}, text)))),
+				drawFields(),
+				h("p", { className: "error", role: "alert" }, explain(action.error)),
+				h("menu", {},
+					button(details.isEdited ? shared.discard : shared.close, { subject: details.isEdited ? "edits" : undefined, run: () => discard() }),
+					!locked && drawSubmit(offered))));
+	}
+
+	if (listed) stored.set(listed);
+	await showDialog(() => wanted ? draw() : undefined);
+	wanted = false;
+	return chosen;
 }

@@ -1,7 +1,7 @@
 /** Receives the files of PrintGuests. */
 
 import { fromBase64 } from "../../../lib/bytes.js";
-import { save } from "../../../lib/dom.js";
+import { saveFile } from "../../../lib/ui/share.js";
 
 /** @import { Methods, PrintGuestsResponse } from "../../../lib/messages.js" */
 
@@ -12,7 +12,7 @@ const types = { csv: "text/csv", html: "text/html", svg: "image/svg+xml" };
 export const usualPaper = /-(US|CA|MX|PH|CL|CO)$/.test(navigator.language) ? "letter" : "a4";
 
 /** @param {File} file */
-export const saveFile = file => save(file.name, file.type, [file]);
+export const download = file => saveFile(file.name, file.type, [file]);
 
 /**
  * @param {import("../../client.js").API} api @param {Methods["GuestService/PrintGuests"]["request"]} request

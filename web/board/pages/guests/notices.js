@@ -1,7 +1,7 @@
 /** Words the notices and the skipped rows of a guest list or a team list, from their codes and values. */
 
-import { make } from "../../../lib/dom.js";
 import { format } from "../../../lib/message.js";
+import { h } from "../../../lib/ui/draw.js";
 import guestWords from "../../../words/board/guests.js";
 import words from "../../../words/board/import-notices.js";
 import { technical } from "../../parts.js";
@@ -19,10 +19,11 @@ const vague = ["unreadable_file", "invalid_file", "invalid_choice"];
 /** @param {number} number @param {string} [header] */
 export const columnName = (number, header) => header || words.column({ n: number });
 
-/** Returns the notice in the page's language, or "" if its code is unknown. @param {Notice} notice */
-export function noticeText({ code, text, count, line, column, values, fixes }) {
+/** Returns the notice in the page's language, or "" if its code is unknown. @param {Notice} notice @returns {string} */
+export function noticeText(notice) {
+	const { code, text, count, line, column, values, fixes } = notice;
 	if (!values) return text; // from an older gateway
-	if (code === "possible_status" && values.empty) [code, count] = ["possible_status_empty", Number(values.empty)];
+	if (code === "possible_status" && values.empty) return noticeText({ ...notice, code: "possible_status_empty", count: Number(values.empty) });
 	const message = code === "local_links" ? guestWords.localLinks : causes[values.cause] ?? notices[code];
 	const value = code === "similar_list" ? fixes[0]?.values[0] : values.value;
 	return format(message ?? "", { ...values, value, n: count, line: Number(values.line ?? line), column: columnName(column, values.column) });
@@ -30,8 +31,9 @@ export function noticeText({ code, text, count, line, column, values, fixes }) {
 
 /** Returns a paragraph that words a notice. If that says less than the gateway's English text, the text follows for the volunteer. @param {Notice} notice */
 export function wordNotice(notice) {
-	const text = noticeText(notice), precise = !!text && (!notice.values || !vague.includes(notice.code) || !!causes[notice.values.cause]);
-	return [make("p", {}, text || words.unknown), ...precise ? [] : [technical(notice.text)]];
+	const text = noticeText(notice);
+	const precise = !!text && (!notice.values || !vague.includes(notice.code) || !!causes[notice.values.cause]);
+	return [h("p", {}, text || words.unknown), !precise && technical(notice.text)];
 }
 
 /** Says in a few words why a row is skipped. @param {SkippedRow} row */

@@ -1,6 +1,6 @@
 /** The questions of an import's preview, of which one is shown at a time. */
 
-import { button, make } from "../../../lib/dom.js";
+import { h, withProps } from "../../../lib/ui/draw.js";
 import words from "../../../words/board/guest-import.js";
 import noticeWords from "../../../words/board/import-notices.js";
 import { actions, callout } from "../../parts.js";
@@ -22,7 +22,9 @@ const fix = (setting, value) => ({ purpose: "", setting, values: [value] });
 
 /** Without addresses, the gateway cannot tell an unknown header from a person. @param {ImportGuestsResponse} response @returns {Notice[]} */
 function firstRow({ sample, columns, skippedRows }) {
-	const { field = "", number = 0 } = columns.find(column => column.field.endsWith("name")) ?? {}, row = sample?.rows[0], value = row?.cells[number - 1] ?? "";
+	const { field = "", number = 0 } = columns.find(column => column.field.endsWith("name")) ?? {};
+	const row = sample?.rows[0];
+	const value = row?.cells[number - 1] ?? "";
 	if (!row || sample.headers.some(Boolean) || skippedRows[0]?.line === row.line || row.cells.some(cell => cell.includes("@")) || !/\p{L}/u.test(value)) return [];
 	return [{ code: "first_row", text: "", count: 1, line: row.line, column: number, values: { value }, answers: [], fixes: [fix("column", `${field}=${value}`)] }];
 }
@@ -30,7 +32,8 @@ function firstRow({ sample, columns, skippedRows }) {
 /** Divides a preview's notices into the open questions and the notes. @param {ImportGuestsResponse} response */
 export function sortNotices(response) {
 	/** @type {Notice[]} */
-	const questions = [], notes = [];
+	const questions = [];
+	const notes = [];
 	for (const notice of [...firstRow(response), ...response.notices]) {
 		const keep = `${notice.code}=keep`;
 		if (response.sample && (notice.code === "first_row" || notice.code === "similar_list")) { // an older gateway has no sample, and takes no answers
@@ -46,19 +49,27 @@ export function sortNotices(response) {
 
 /** @param {Notice} question @param {Fix} answer @param {ImportGuestsResponse} response */
 function answerText({ code, answers }, answer, response) {
-	const { setting, values } = answer, [, reference] = split(setting, values[0]);
+	const { setting, values } = answer;
+	const reference = split(setting, values[0]).right;
 	if (answer === answers[0]) return headings[code] === coming ? words.keepInvited : words.keep;
 	if (code === "first_row") return words.isHeading;
 	if (code === "buyers_address" && reference) return words.ownOnly({ column: referredColumn(reference, response) });
 	return values.map(value => describe(setting, value, response)).join(" · ");
 }
 
-/** Shows the first question. @param {Notice[]} questions @param {ImportGuestsResponse} response @param {import("./choices.js").Controls} controls */
-export function ask([question, ...later], response, controls) {
+/** Draws the first question. @param {Notice[]} questions @param {ImportGuestsResponse} response @param {import("./choices.js").Controls} controls */
+export function drawQuestion([question, ...later], response, controls) {
 	const [keep, ...changes] = question.answers;
-	const element = callout("warning", make("h3", { id: "import-question", tabIndex: -1 }, headings[question.code]), ...wordNotice(question),
-		actions(...[...changes, keep].map(answer => button(answerText(question, answer, response), () => controls.add(answer.setting, answer.values, response)))),
-		later.length > 0 && make("small", {}, words.moreQuestions({ n: later.length })));
-	element.classList.add("import-question");
-	return element;
+	const key = `${question.code} ${keep.values}`;
+	const buttons = [...changes, keep].map(answer => {
+		const subject = `${answer.setting} ${answer.values}`;
+		const onclick = () => controls.add(answer.setting, answer.values, response);
+		return h("button", { key: subject, type: "button", subject, onclick }, answerText(question, answer, response));
+	});
+	const box = callout("warning",
+		h("h3", { id: "import-question", tabIndex: -1 }, headings[question.code]),
+		wordNotice(question),
+		actions(buttons),
+		later.length > 0 && h("small", {}, words.moreQuestions({ n: later.length })));
+	return withProps(box, { key, className: `${box.props.className} import-question` });
 }

@@ -1,11 +1,11 @@
 /** Shows what an import would do. */
 
-import { button, make } from "../../../lib/dom.js";
+import { h, memo, withProps } from "../../../lib/ui/draw.js";
 import words from "../../../words/board/guest-import.js";
 import { actions, callout, count, more } from "../../parts.js";
 import { describe } from "./choices.js";
 import { skipText, wordNotice } from "./notices.js";
-import { ask, sortNotices } from "./questions.js";
+import { drawQuestion, sortNotices } from "./questions.js";
 import { sampleTable } from "./sample.js";
 
 /**
@@ -13,7 +13,8 @@ import { sampleTable } from "./sample.js";
  * @import { Controls } from "./choices.js"
  */
 
-const groupWords = /** @type {Record<string, string[] | undefined>} */ (words.groups), reasons = /** @type {Record<string, string | undefined>} */ (words.reasons);
+const groupWords = /** @type {Record<string, string[] | undefined>} */ (words.groups);
+const reasons = /** @type {Record<string, string | undefined>} */ (words.reasons);
 /** The groups that an organiser should read before importing. */
 const important = ["deactivated", "new_link", "new_address", "joined", "ambiguous"];
 
@@ -25,16 +26,26 @@ const inLine = attendee => [attendee?.name, attendee?.email, attendee?.organisat
 
 /** @param {ImportedPerson} person */
 function personRow({ line, attendee, was, reason, others, lists }) {
-	const notes = [was && words.was({ who: inLine(was) }), reasons[reason], lists.length && words.staysOn({ lists: lists.join(", ") }),
-		...others.map(other => words.mayBe({ who: inLine(other.attendee) || words.erased }))];
-	return make("li", {}, make("span", {}, make("bdi", { className: "breakable" }, inLine(attendee)), ...notes.map(note => !!note && make("small", {}, note))),
-		line > 0 && make("small", {}, words.line({ n: line })));
+	const notes = [
+		was && words.was({ who: inLine(was) }),
+		reasons[reason],
+		lists.length > 0 && words.staysOn({ lists: lists.join(", ") }),
+		...others.map(other => words.mayBe({ who: inLine(other.attendee) || words.erased })),
+	];
+	return h("li", {},
+		h("span", {}, h("bdi", { className: "breakable" }, inLine(attendee)), notes.map(note => note && h("small", {}, note))),
+		line > 0 && h("small", {}, words.line({ n: line })));
 }
 
-/** @param {string} title @param {string} meaning @param {number} total @param {HTMLElement[]} rows @param {boolean} [open] */
-const section = (title, meaning, total, rows, open) => make("details", { className: "import-group", open },
-	make("summary", {}, `${title}: ${count(total)}`), make("p", { className: "quiet" }, meaning), make("ul", { className: "lines" }, ...rows),
-	total > rows.length && make("p", { className: "quiet" }, words.more({ n: total - rows.length })));
+/** @param {import("../../../lib/messages.js").SkippedRow} row */
+const skippedRow = row => h("li", {}, h("span", {}, h("bdi", {}, skipText(row))), h("small", {}, words.line({ n: row.line })));
+
+/** @param {{ key: string, title: string, meaning: string, total: number, rows: import("../../parts.js").Child[], open?: boolean }} group */
+const section = ({ key, title, meaning, total, rows, open }) => h("details", { key, className: "import-group", open },
+	h("summary", {}, `${title}: ${count(total)}`),
+	h("p", { className: "quiet" }, meaning),
+	h("ul", { className: "lines" }, rows),
+	total > rows.length && h("p", { className: "quiet" }, words.more({ n: total - rows.length })));
 
 /** Leaves out the groups whose people a sync lists again with what happens to them. @param {ImportGroup[]} groups */
 function distinct(groups) {
@@ -44,9 +55,10 @@ function distinct(groups) {
 
 /** The reason why a file cannot be imported, with a button if ignoring a column settles it. @param {Notice} problem @param {ImportGuestsResponse} response @param {Controls} controls */
 function refusal(problem, response, controls) {
-	const [{ setting = "", values = [] } = {}] = problem.code === "shared_ticket" ? problem.fixes : [];
-	return Object.assign(callout("error", ...wordNotice(problem),
-		!!setting && actions(button(describe(setting, values[0], response), () => controls.add(setting, values, response)))), { role: "alert" });
+	const fix = problem.code === "shared_ticket" && problem.fixes[0];
+	const remedy = fix && h("button", { type: "button", onclick: () => controls.add(fix.setting, fix.values, response) },
+		describe(fix.setting, fix.values[0], response));
+	return withProps(callout("error", wordNotice(problem), remedy && actions(remedy)), { role: "alert" });
 }
 
 /** @param {ImportGuestsResponse} response @param {ImportOptions} options */
@@ -54,28 +66,36 @@ function totals(response, options) {
 	const size = (/** @type {string} */ result) => groupSize(response, result);
 	const numbers = options.count ? { created: response.created }
 		: { created: response.created, changed: size("changed") + size("reinstated"), cancelled: size("deactivated"), skipped: response.skipped };
-	return make("dl", { className: "tiles" }, ...Object.entries(numbers).map(([key, n]) =>
-		make("div", {}, make("dt", {}, words.tiles[/** @type {keyof typeof words.tiles} */ (key)]), make("dd", {}, make("strong", {}, count(n))))));
+	return h("dl", { className: "tiles" }, Object.entries(numbers).map(([key, n]) =>
+		h("div", { key }, h("dt", {}, words.tiles[/** @type {keyof typeof words.tiles} */ (key)]), h("dd", {}, h("strong", {}, count(n))))));
 }
 
-/** Returns a function that draws a preview. @param {Controls} controls */
-export function previewCard(controls) {
-	const table = sampleTable(controls);
-	/** @param {ImportGuestsResponse} response @param {ImportOptions} options */
-	return (response, options) => {
-		const { problem, groups, skipped, skippedRows } = response, { questions, notes } = sortNotices(response);
-		return make("section", { className: "card" },
-			make("h2", { id: "import-preview", tabIndex: -1 }, problem ? words.cannot : words.preview({ list: options.list })),
-			problem ? refusal(problem, response, controls) : questions.length > 0 && ask(questions, response, controls),
-			...table(response, problem ? undefined : questions[0]),
-			!problem && totals(response, options),
-			!problem && !options.count && make("p", { className: "quiet" }, words.read({ n: response.attendees })),
-			make("div", { className: "import-folds" }, ...distinct(groups).map(({ result, total, people }) => {
-				const [title, meaning] = groupWords[result] ?? [result, ""];
-				return section(title, meaning, total, people.map(personRow), important.includes(result) && total <= 10);
-			}), skipped > 0 && section(words.tiles.skipped, words.skippedMeans, skipped, skippedRows.map(row =>
-				make("li", {}, make("span", {}, make("bdi", {}, skipText(row))), make("small", {}, words.line({ n: row.line }))))),
-			notes.length > 0 && more(words.notes({ n: notes.length }), make("ul", { className: "bullets" }, ...notes.map(note => make("li", {}, ...wordNotice(note))))),
+const drawGroups = memo((/** @type {ImportGuestsResponse} */ { groups, skipped, skippedRows }) => [
+	distinct(groups).map(({ result, total, people }) => {
+		const [title, meaning] = groupWords[result] ?? [result, ""];
+		return section({ key: result, title, meaning, total, rows: people.map(personRow), open: important.includes(result) && total <= 10 });
+	}),
+	skipped > 0 && section({ key: "skipped", title: words.tiles.skipped, meaning: words.skippedMeans, total: skipped, rows: skippedRows.map(skippedRow) }),
+]);
+
+/** @param {Notice[]} notes */
+const drawNotes = notes => more(words.notes({ n: notes.length }),
+	h("ul", { className: "bullets" }, notes.map(note => h("li", { key: note.code }, wordNotice(note)))));
+
+/** @param {{ response: ImportGuestsResponse, options: ImportOptions }} preview @param {Controls} controls */
+export function previewCard({ response, options }, controls) {
+	const { problem, sample } = response;
+	const { questions, notes } = sortNotices(response);
+	const question = problem ? undefined : questions[0];
+	return h("section", { className: "card" },
+		h("h2", { id: "import-preview", tabIndex: -1 }, problem ? words.cannot : words.preview({ list: options.list })),
+		problem && refusal(problem, response, controls),
+		question && drawQuestion(questions, response, controls),
+		sample && sampleTable({ sample, response, question, controls }),
+		!problem && totals(response, options),
+		!problem && !options.count && h("p", { className: "quiet" }, words.read({ n: response.attendees })),
+		h("div", { className: "import-folds" },
+			drawGroups(response),
+			notes.length > 0 && drawNotes(notes),
 			!options.count && controls.inForce(response)));
-	};
 }

@@ -1,8 +1,9 @@
 /** The table of a file's first rows, with a menu above each column that chooses its role or skips rows by its values. */
 
-import { make } from "../../../lib/dom.js";
+import { component, h } from "../../../lib/ui/draw.js";
+import { bind } from "../../../lib/ui/edits.js";
 import words from "../../../words/board/guest-import.js";
-import { field, select } from "../../field.js";
+import { field } from "../../field.js";
 import { count } from "../../parts.js";
 import { fieldNames, split } from "./choices.js";
 import { columnName, skipText } from "./notices.js";
@@ -11,82 +12,134 @@ import { columnName, skipText } from "./notices.js";
  * @import { ColumnValue, FileSample, ImportGuestsResponse, Notice, SampleRow } from "../../../lib/messages.js"
  * @import { Controls } from "./choices.js"
  * @typedef {{ number: number, header: string, reference: string, role: string, values: ColumnValue[] }} Column a choice names it by its reference
+ * @typedef {{ sample: FileSample, response: ImportGuestsResponse, question?: Notice, controls: Controls }} Preview
  */
 
 /** Fields that are only detected, and the field whose choice replaces each. @type {Record<string, string>} */
 const shownAs = { position: "id", booking: "ticket", approval: "status", cancelled: "status", validity: "status", refund: "status" };
 const masked = "•••";
 
-/** @param {FileSample} sample @param {ImportGuestsResponse} response @param {string[]} chosen the choices of columns @returns {Column[]} */
-function columnsOf({ headers }, { columns, unusedColumns }, chosen) {
-	const read = columns.length > 0, keys = headers.map(header => header.toLowerCase());
+/** @param {Preview} preview @returns {Column[]} */
+function columnsOf({ sample: { headers }, response: { columns, unusedColumns }, controls }) {
+	const read = columns.length > 0;
+	const keys = headers.map(header => header.toLowerCase());
+	const chosen = controls.get().column.map(choice => split("column", choice));
 	return headers.map((header, i) => {
-		const number = i + 1, used = columns.filter(one => one.number === number), counted = used[0] ?? unusedColumns.find(one => one.number === number);
+		const number = i + 1;
+		const used = columns.find(one => one.number === number);
+		const counted = used ?? unusedColumns.find(one => one.number === number);
 		const unique = keys.indexOf(keys[i]) === keys.lastIndexOf(keys[i]) && !/^\d*$|=|…$/.test(header);
-		const role = read ? used[0]?.field : chosen.map(choice => split("column", choice)).find(([, to]) => to && (to === header || to === String(number)))?.[0];
-		return { number, header, reference: read && unique ? header : String(number), role: shownAs[role ?? ""] ?? role ?? "", values: counted?.values ?? [] };
+		const choice = chosen.find(({ right }) => right && (right === header || right === String(number)));
+		const role = (read ? used?.field : choice?.left) ?? "";
+		return { number, header, reference: read && unique ? header : String(number), role: shownAs[role] ?? role, values: counted?.values ?? [] };
 	});
 }
 
-/** @param {Column} column @param {Column[]} all @param {ImportGuestsResponse} response @param {Controls} controls */
-function menu(column, all, response, controls) {
-	const { number, header, reference, role, values } = column;
-	const control = select({ "": words.notUsed, ...fieldNames, ...role && !fieldNames[role] && { [role]: words.detected } },
-		{ id: `import-column-${number}`, ariaLabel: words.useOf({ column: columnName(number, header) }) });
-	const skipped = response.skippedRows.filter(row => row.column === number), byStatus = new Set(skipped.filter(({ code }) => code === "status").map(({ value }) => value));
+/**
+ * @typedef {object} MenuOptions
+ * @property {ImportGuestsResponse} response
+ * @property {string} value according to that response
+ * @property {(value: string) => unknown} choose
+ * @property {(binding: ReturnType<typeof bind>) => import("../../parts.js").Child} draw
+ */
+
+/** A menu that shows the organiser's choice until the next preview arrives. */
+const menu = component((/** @type {MenuOptions} */ _) => {
+	/** @type {WeakMap<ImportGuestsResponse, string>} */
+	const chosen = new WeakMap();
+	return ({ response, value, choose, draw }) => draw(bind(chosen.get(response) ?? value, choice => {
+		chosen.set(response, choice);
+		return choose(choice);
+	}));
+});
+
+/** @param {string} value @param {string} text */
+const option = (value, text) => h("option", { key: value, value }, text);
+
+/** @param {Column} column @param {ImportGuestsResponse} response */
+function drawOptions({ number, reference, role, values }, response) {
+	const roles = { "": words.notUsed, ...fieldNames, ...role && !fieldNames[role] && { [role]: words.detected } };
+	const skipped = response.skippedRows.filter(row => row.column === number);
+	const statuses = Array.from(new Set(skipped.filter(({ code }) => code === "status").map(({ value }) => value))).slice(0, 12);
 	const invited = values.length > 1 ? values.filter(({ value }) => !skipped.some(row => row.value.toLowerCase() === value.toLowerCase())) : [];
-	if (invited.length) {
-		control.append(make("optgroup", { label: words.skipRows },
-			...invited.map(({ value, rows }) => make("option", { value: `skip:${reference}=${value}` }, `${value || words.emptyCell} (${count(rows)})`))));
-	}
-	if (byStatus.size) {
-		control.append(make("optgroup", { label: words.inviteRows }, ...Array.from(byStatus, value => make("option", { value: `status:${value}=invite` }, value)).slice(0, 12)));
-	}
-	control.value = role;
-	control.addEventListener("change", () => {
-		const [, setting, choice] = /^(skip|status):(.*)/.exec(control.value) ?? [];
+	return [
+		Object.entries(roles).map(([value, text]) => option(value, text)),
+		invited.length > 0 && h("optgroup", { label: words.skipRows },
+			invited.map(({ value, rows }) => option(`skip:${reference}=${value}`, `${value || words.emptyCell} (${count(rows)})`))),
+		statuses.length > 0 && h("optgroup", { label: words.inviteRows }, statuses.map(value => option(`status:${value}=invite`, value))),
+	];
+}
+
+/** @param {Column} column @param {Column[]} all @param {Preview} preview */
+function drawHeading(column, all, { response, controls }) {
+	const { number, header, reference, role } = column;
+	const name = columnName(number, header);
+
+	/** @param {string} value */
+	function choose(value) {
+		const [, setting, choice] = /^(skip|status):(.*)/.exec(value) ?? [];
 		if (setting) return controls.add(setting, [choice], response);
 		// If several columns had the role, another one keeps it.
 		const freed = fieldNames[role] ? [`${role}=${all.find(other => other !== column && other.role === role)?.reference ?? ""}`] : [];
-		return controls.add("column", [...freed, ...fieldNames[control.value] ? [`${control.value}=${reference}`] : []], response);
-	});
-	return control;
+		const assigned = fieldNames[value] ? [`${value}=${reference}`] : [];
+		return controls.add("column", [...freed, ...assigned], response);
+	}
+
+	const props = { id: `import-column-${number}`, ariaLabel: words.useOf({ column: name }) };
+	return h("th", { key: number, scope: "col", className: role ? "" : "unused" },
+		menu({ response, value: role, choose, draw: binding => h("select", { ...props, ...binding }, drawOptions(column, response)) }),
+		h("span", { title: header }, h("bdi", {}, name)));
 }
 
-/** @param {SampleRow} row @param {Column[]} columns @param {ImportGuestsResponse} response @param {Notice} [question] */
-function rowOf({ line, cells }, columns, { skippedRows }, question) {
-	const skipped = skippedRows.find(row => row.line === line);
-	return make("tbody", { className: skipped ? "skipped" : "" },
-		make("tr", {}, make("th", { scope: "row" }, count(line)), ...columns.map(({ number, role }) => {
-			const text = cells[number - 1] ?? "", asked = question && (question.column ? question.column === number : !!role && question.line === line);
-			return make("td", { className: asked ? "asked" : role ? "" : "unused", title: text === masked ? words.secret : text },
-				make(skipped ? "s" : "span", {}, make("bdi", {}, text)));
+/** @param {Column} column @param {number} line @param {Notice} [question] */
+function cellClass({ number, role }, line, question) {
+	const asked = question?.column ? question.column === number : !!role && question?.line === line;
+	if (asked) return "asked";
+	return role ? "" : "unused";
+}
+
+/** @param {SampleRow} row @param {Column[]} columns @param {Preview} preview */
+function drawRow({ line, cells }, columns, { response, question }) {
+	const skipped = response.skippedRows.find(row => row.line === line);
+	return h("tbody", { key: line, className: skipped ? "skipped" : "" },
+		h("tr", {}, h("th", { scope: "row" }, count(line)), columns.map(column => {
+			const text = cells[column.number - 1] ?? "";
+			return h("td", { className: cellClass(column, line, question), title: text === masked ? words.secret : text },
+				h(skipped ? "s" : "span", {}, h("bdi", {}, text)));
 		})),
-		skipped && make("tr", {}, make("td", { colSpan: columns.length + 1 }, make("small", {}, make("bdi", {}, skipText(skipped))))));
+		skipped && h("tr", {}, h("td", { colSpan: columns.length + 1 }, h("small", {}, h("bdi", {}, skipText(skipped))))));
 }
 
-/** Returns a function that draws the table. It keeps the order of the columns and the scroll position while the headers stay the same. @param {Controls} controls */
-export function sampleTable(controls) {
-	const frame = make("div", { className: "import-sample", role: "region", ariaLabel: words.firstRows });
-	let drawn = "", order = [0];
+/** In a wide export, the few columns that matter come first. @param {Column} column @param {Notice} [question] */
+function rank({ role, number }, question) {
+	if (role.endsWith("name")) return 0;
+	if (role === "email") return 1;
+	return role || number === question?.column ? 2 : 3;
+}
 
-	/** @param {ImportGuestsResponse} response @param {Notice} [question] */
-	return (response, question) => {
-		const { sample } = response;
-		if (!sample) return [];
-		const all = columnsOf(sample, response, controls.get().column), key = JSON.stringify(sample.headers), left = key === drawn ? frame.scrollLeft : 0;
-		// In a wide export, the few columns that matter come first.
-		const rank = (/** @type {Column} */ { role, number }) => role.endsWith("name") ? 0 : role === "email" ? 1 : role || number === question?.column ? 2 : 3;
-		if (key !== drawn) [drawn, order] = [key, all.toSorted((a, b) => rank(a) - rank(b)).map(({ number }) => number - 1)];
-		const columns = order.map(i => all[i]);
-		frame.replaceChildren(make("table", {},
-			make("thead", {}, make("tr", {}, make("th", { scope: "col" }, words.lineHeading), ...columns.map(column =>
-				make("th", { scope: "col", className: column.role ? "" : "unused" }, menu(column, all, response, controls),
-					make("span", { title: column.header }, make("bdi", {}, columnName(column.number, column.header))))))),
-			...sample.rows.map(row => rowOf(row, columns, response, question))));
-		queueMicrotask(() => { frame.scrollLeft = left; }); // once the caller has put the frame back into the page
-		const sheets = select(Object.fromEntries(sample.sheets.map(name => [name, name])), { id: "import-sheet", onchange: () => controls.add("sheet", [sheets.value], response) });
-		sheets.value = sample.sheet;
-		return [sample.sheets.length > 1 && field(words.sheet, sheets).element, sample.rows.length > 0 && frame];
+const table = component((/** @type {Preview} */ first) => {
+	const order = columnsOf(first).sort((a, b) => rank(a, first.question) - rank(b, first.question));
+	return preview => {
+		const all = columnsOf(preview);
+		const columns = order.map(({ number }) => all[number - 1]);
+		const headings = columns.map(column => drawHeading(column, all, preview));
+		return h("div", { className: "import-sample", role: "region", ariaLabel: words.firstRows },
+			h("table", {},
+				h("thead", {}, h("tr", {}, h("th", { scope: "col" }, words.lineHeading), headings)),
+				preview.sample.rows.map(row => drawRow(row, columns, preview))));
 	};
-}
+});
+
+/** @param {Preview} preview */
+const sheetMenu = ({ sample, response, controls }) => menu({
+	response,
+	value: sample.sheet,
+	choose: sheet => controls.add("sheet", [sheet], response),
+	draw: binding => field({ id: "import-sheet", label: words.sheet, options: new Map(sample.sheets.map(name => [name, name])), ...binding }),
+});
+
+/** The table keeps the order of its columns and its scroll position while the headers stay the same. @param {Preview} preview */
+export const sampleTable = preview => [
+	preview.sample.sheets.length > 1 && sheetMenu(preview),
+	preview.sample.rows.length > 0 && table({ key: JSON.stringify(preview.sample.headers), ...preview }),
+];

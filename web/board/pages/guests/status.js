@@ -1,7 +1,7 @@
 /** The filters and statuses of guests, which the Guests and Print pages share. */
 
 import { Refused } from "../../../lib/api.js";
-import { make } from "../../../lib/dom.js";
+import { h } from "../../../lib/ui/draw.js";
 import words from "../../../words/board/guests.js";
 import { fromNow } from "../../dates.js";
 import { describeError } from "../../errors.js";
@@ -33,15 +33,24 @@ export const matching = (counts, { states = [], mail = [], problems }) => counts
 export const total = (counts, selection = {}) => matching(counts, selection).reduce((sum, { guests }) => sum + guests, 0);
 
 /** The mail state of a guest who is ready, and otherwise the state. @param {Pick<Guest, "state" | "mail"> & { handedOut?: boolean }} guest */
-export const statusOf = ({ state, mail, handedOut }) => /** @type {Status} */ (handedOut ? "HANDED_OUT" : (state === "GUEST_STATE_READY" ? mail : state).replace(/^.+_STATE_/, ""));
+export function statusOf({ state, mail, handedOut }) {
+	if (handedOut) return "HANDED_OUT";
+	return /** @type {Status} */ ((state === "GUEST_STATE_READY" ? mail : state).replace(/^.+_STATE_/, ""));
+}
 
 /** @param {Status} status @param {string} [text] */
-export const statusChip = (status, text = words.statuses[status][0]) =>
-	chip(text, status === "JOINED" ? "good" : ["SENT", "NOT_SENT", "NO_ADDRESS", "HANDED_OUT", "CANCELLED"].includes(status) ? "" : "bad");
+export function statusChip(status, text = words.statuses[status][0]) {
+	if (status === "JOINED") return chip(text, "good");
+	return chip(text, ["SENT", "NOT_SENT", "NO_ADDRESS", "HANDED_OUT", "CANCELLED"].includes(status) ? "" : "bad");
+}
 
 /** @param {Guest} guest @param {number} now */
-export const statusText = (guest, now) => statusOf(guest) !== "SENT" ? words.statuses[statusOf(guest)][0]
-	: (guest.reminded ? words.reminded : words.mailed)({ when: fromNow(Math.min(Number(guest.mailedMs), now), now) });
+export function statusText(guest, now) {
+	const status = statusOf(guest);
+	if (status !== "SENT") return words.statuses[status][0];
+	const when = fromNow(Math.min(Number(guest.mailedMs), now), now);
+	return guest.reminded ? words.reminded({ when }) : words.mailed({ when });
+}
 
 /** How someone without an invitation joined, or "" if they have one. @param {Guest} guest @returns {string} */
 export const originOf = ({ origin }) => /** @type {Record<string, string>} */ (words.origins)[origin.replace("GUEST_ORIGIN_", "")] ?? "";
@@ -64,8 +73,13 @@ export function explain(error) {
 	return error instanceof Refused && error.metadata.notice === "no_public_url" ? words.noURL : describeError(error);
 }
 
-/** A warning that is hidden unless a mailing is running, because that mails new guests too. @param {import("../../store.js").Store} store */
-export const mailingWarning = store => Object.assign(callout("warning", make("p", {}, words.mailingRuns)), { hidden: !isMailing(store) });
+/** Throws an error again in those words. @param {unknown} error @returns {never} */
+export function throwExplained(error) {
+	throw new Error(explain(error));
+}
+
+/** Warns if a mailing is running, because that mails new guests too. @param {import("../../store.js").Store} store */
+export const mailingWarning = store => isMailing(store) && callout("warning", h("p", {}, words.mailingRuns));
 
 /** @param {import("../../store.js").Store} store */
 export function isMailing(store) {

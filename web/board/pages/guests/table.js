@@ -1,55 +1,51 @@
 /** One page of guests as a table, and which of them are selected. */
 
-import { arrange, button, make } from "../../../lib/dom.js";
+import { h } from "../../../lib/ui/draw.js";
+import { bind } from "../../../lib/ui/edits.js";
 import words from "../../../words/board/guests.js";
 import { knownName, nameOf, originOf, statusChip, statusOf, statusText } from "./status.js";
 
 /** @import { Guest } from "../../../lib/messages.js" */
+/**
+ * @typedef {object} Options
+ * @property {number} now
+ * @property {(guest: Guest) => unknown} open
+ * @property {(guest: Guest) => boolean} isPicked
+ * @property {(guests: Guest[], checked: boolean) => void} pick
+ */
 
-/** @param {string} label @param {(checked: boolean) => void} changed @param {string} [className] of the label's text */
-function checkbox(label, changed, className = "") {
-	const input = make("input", { type: "checkbox", onchange: () => changed(input.checked) });
-	return { input, element: make("label", { className: "pick" }, input, make("span", { className }, label)) };
+/** @param {import("../../parts.js").Child} label @param {import("../../../lib/ui/draw.js").Props<HTMLInputElement>} props */
+const checkboxCell = (label, props) => h("td", {}, h("label", { className: "pick" }, h("input", { type: "checkbox", ...props }), label));
+
+/** @param {string} text @param {string} [className] */
+const cell = (text, className) => h("td", {}, text && h("bdi", { className }, text));
+
+/** @param {Guest} guest @param {string} label @param {Options} options */
+function drawRow(guest, label, { now, open, isPicked, pick }) {
+	const { email = "", organisation = "" } = guest.attendee ?? {};
+	const className = knownName(guest) ? undefined : "nameless";
+	return h("tr", { key: guest.id || guest.wearer },
+		checkboxCell(h("span", { className: "unseen" }, words.select({ name: label })), bind(isPicked(guest), checked => pick([guest], checked))),
+		h("th", { scope: "row" }, h("button", { type: "button", ariaLabel: label, dir: "auto", className, onclick: () => open(guest) }, nameOf(guest))),
+		cell(email, "breakable"),
+		guest.team ? cell(guest.team) : cell(organisation, "quiet"),
+		originOf(guest) ? cell(knownName(guest) && originOf(guest), "quiet") : cell(guest.lists.join(", ")),
+		h("td", {}, statusChip(statusOf(guest), statusText(guest, now))));
 }
 
-/** @param {{ open: (guest: Guest) => unknown, pick: (guests: Guest[], checked: boolean) => void }} on */
-export function guestTable({ open, pick }) {
-	/** @type {Guest[]} */
-	let shown = [];
-	const all = checkbox(words.selectPage, checked => pick(shown, checked)), body = make("tbody");
-	const head = make("tr", {}, make("td", {}, all.element), ...words.columns.map(text => make("th", { scope: "col" }, text)));
-
-	/** @param {Guest} guest @param {string} label @param {string} status */
-	function row(guest, label, status) {
-		const { email = "", organisation = "" } = guest.attendee ?? {};
-		const cell = (/** @type {string} */ text, className = "") => make("td", {}, text && make("bdi", { className }, text));
-		return make("tr", {}, make("td", {}, checkbox(words.select({ name: label }), checked => pick([guest], checked), "unseen").element),
-			make("th", { scope: "row" }, button(nameOf(guest), () => open(guest), { ariaLabel: label, dir: "auto", className: knownName(guest) ? "" : "nameless" })),
-			cell(email, "breakable"), cell(guest.team || organisation, guest.team ? "" : "quiet"),
-			originOf(guest) ? cell(knownName(guest) && originOf(guest), "quiet") : cell(guest.lists.join(", ")),
-			make("td", {}, statusChip(statusOf(guest), status)));
-	}
-
-	return {
-		element: make("table", { className: "data guest-table", ariaLabel: words.title }, make("thead", {}, head), body),
-
-		/** @param {Guest[]} guests @param {(guest: Guest) => boolean} isPicked @param {number} now */
-		show(guests, isPicked, now) {
-			const names = guests.map(nameOf), focus = document.activeElement;
-			const focusedID = shown[Array.from(body.rows).findIndex(one => one.contains(focus))]?.id;
-			shown = guests;
-			arrange(body, guests.map((guest, i) => {
-				const namesake = names.indexOf(names[i]) !== names.lastIndexOf(names[i]), status = statusText(guest, now);
-				const label = namesake ? `${names[i]} (${guest.attendee?.email ?? ""} ${i + 1})` : names[i];
-				return [JSON.stringify([guest, label, status]), () => row(guest, label, status)];
-			}));
-			if (document.activeElement === body) { // the focused row was replaced or has gone
-				(body.rows[guests.findIndex(({ id }) => id === focusedID)]?.querySelector("button") ?? all.input).focus();
-				body.removeAttribute("tabindex");
-			}
-			const picked = guests.map(isPicked);
-			body.querySelectorAll("input").forEach((input, i) => { input.checked = picked[i]; });
-			[all.input.checked, all.input.indeterminate] = [!picked.includes(false), picked.includes(true) && picked.includes(false)];
-		},
-	};
+/** @param {Guest[]} guests @param {Options} options */
+export function guestTable(guests, options) {
+	const names = guests.map(nameOf);
+	const rows = guests.map((guest, i) => {
+		const hasNamesake = names.indexOf(names[i]) !== names.lastIndexOf(names[i]);
+		return drawRow(guest, hasNamesake ? `${names[i]} (${guest.attendee?.email ?? ""} ${i + 1})` : names[i], options);
+	});
+	const allPicked = guests.every(options.isPicked);
+	const pickPage = checkboxCell(h("span", {}, words.selectPage), {
+		...bind(allPicked, checked => options.pick(guests, checked)),
+		indeterminate: !allPicked && guests.some(options.isPicked),
+	});
+	return h("table", { className: "data guest-table", ariaLabel: words.title },
+		h("thead", {}, h("tr", {}, pickPage, words.columns.map(text => h("th", { scope: "col" }, text)))),
+		h("tbody", {}, rows));
 }

@@ -1,53 +1,51 @@
 /** The card with a picture for each collectible. */
 
 import { brand, collectibleName } from "../../../lib/brand.js";
-import { arrange, make } from "../../../lib/dom.js";
-import { picture } from "../../../lib/face.js";
+import "../../../lib/face.js";
+import { drawNow, h } from "../../../lib/ui/draw.js";
 import words from "../../../words/board/look.js";
 import { foldedCard } from "../../folded.js";
-import { pageURL } from "../../parts.js";
-import { pictureControl } from "./picture.js";
+import { find, pageURL } from "../../parts.js";
 
 /** @param {import("../look.js").Look} look */
-export function collectiblesCard(look) {
-	const grid = make("ul", { className: "collectibles" }), panels = make("div", { className: "stack" });
-	/** By id. @type {Map<string, ReturnType<typeof pictureControl>>} */
-	const controls = new Map();
-	let selected = "";
+export function collectiblesCard({ pictures, turnTo }) {
+	let lastPressed = "";
+	const unsaved = (/** @type {string} */ id) => pictures.unsaved(`picture/${id}`);
 
 	/** @param {string} id */
-	function tile(id) {
-		function select() {
-			selected = id;
-			look.turnTo("awards", id);
-			render();
-			panels.scrollIntoView({ block: "nearest" });
-		}
-		return make("li", {}, make("button", { type: "button", value: id, ariaLabel: words.pictureOf({ name: collectibleName(id) }), onclick: select },
-			picture("pinfold-background", { sport: id, "aria-hidden": "true" }), make("bdi", {}, collectibleName(id))));
+	function select(id) {
+		lastPressed = id;
+		turnTo("awards", id);
+		drawNow();
+		find("#look .collectibles + .stack").scrollIntoView({ block: "nearest" });
+	}
+
+	/** @param {string} id @param {string} selected */
+	function drawTile(id, selected) {
+		const name = collectibleName(id);
+		const ariaPressed = String(id === selected);
+		return h("li", { key: id },
+			h("button", { type: "button", value: id, ariaLabel: words.pictureOf({ name }), ariaPressed, onclick: () => select(id) },
+				h("pinfold-background", { sport: id, ariaHidden: "true" }),
+				h("bdi", {}, name)));
 	}
 
 	/** @param {string} id */
-	function panel(id) {
-		const control = controls.get(id) ?? pictureControl(look, `picture/${id}`, () => collectibleName(id), () => look.turnTo("awards", id));
-		controls.set(id, control);
-		return make("div", { className: "picture-panel" }, make("h3", {}, collectibleName(id)), control.element);
+	const drawPanel = id => h("div", { key: id, className: "picture-panel" },
+		h("h3", {}, collectibleName(id)),
+		pictures.of(`picture/${id}`).draw({ label: collectibleName(id), reveal: () => turnTo("awards", id) }));
+
+	function draw() {
+		const ids = brand.collectibles.map(({ id }) => id);
+		const selected = ids.includes(lastPressed) ? lastPressed : ids[0];
+		const content = [
+			h("p", { className: "quiet" }, words.collectiblesHint),
+			h("ul", { className: "collectibles" }, ids.map(id => drawTile(id, selected))),
+			h("div", { className: "stack" }, ids.filter(id => id === selected || unsaved(id)).map(drawPanel)),
+			h("a", { href: pageURL("rules"), className: "onward" }, words.editCollectibles),
+		];
+		return foldedCard({ title: words.collectibles, content });
 	}
 
-	function render() {
-		const ids = brand.collectibles.map(({ id }) => id), unsaved = (/** @type {string} */ id) => look.unsaved.get(`picture/${id}`);
-		if (!ids.includes(selected)) selected = ids[0] ?? "";
-		const open = ids.filter(id => id === selected || unsaved(id));
-		arrange(grid, ids.map(id => [`${id} ${collectibleName(id)}`, () => tile(id)]));
-		arrange(panels, open.map(id => [`${id} ${collectibleName(id)}`, () => panel(id)]));
-		for (const one of grid.querySelectorAll("button")) one.ariaPressed = String(one.value === selected);
-		for (const id of open) controls.get(id)?.render();
-		look.preview({ pictures: Object.fromEntries(open.flatMap(id => unsaved(id) ? [[id, unsaved(id) ?? ""]] : [])) });
-	}
-
-	return {
-		element: foldedCard(words.collectibles, make("p", { className: "quiet" }, words.collectiblesHint), grid, panels,
-			make("a", { href: pageURL("rules"), className: "onward" }, words.editCollectibles)).element,
-		render,
-	};
+	return { draw, draft: () => ({ pictures: Object.fromEntries(brand.collectibles.map(({ id }) => [id, unsaved(id)])) }) };
 }

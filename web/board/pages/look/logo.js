@@ -1,55 +1,56 @@
 /** The card with the logo, and whether it contains the event's name. */
 
 import { brand } from "../../../lib/brand.js";
-import { make } from "../../../lib/dom.js";
+import { Action } from "../../../lib/ui/action.js";
+import { h } from "../../../lib/ui/draw.js";
 import shared from "../../../words/board/console.js";
 import words from "../../../words/board/look.js";
 import { field } from "../../field.js";
 import { announce, card } from "../../parts.js";
-import { reload, saveLogoHasName } from "./items.js";
-import { explain, pictureControl } from "./picture.js";
+import { explain } from "./explain.js";
+import { branding, changeBranding, sendLogoHasName } from "./items.js";
 
 /** @param {import("../look.js").Look} look */
-export function logoCard(look) {
-	const { board, unsaved } = look, box = make("input", { type: "checkbox" }), hasName = field(words.logoHasName, box, words.logoHasNameHint);
-	let saving = false;
-	const picture = pictureControl(look, "logo", () => words.theLogo, () => look.turnTo("join"), {
-		chosen: converted => void (box.checked = !!converted.logoHasName),
-		saving: saveBox,
-	});
+export function logoCard({ board, pictures, turnTo }) {
+	const logo = pictures.of("logo");
+	/** The last change of the checkbox. Each change has its own action, so none is dropped. */
+	let answer = { checked: false, saving: new Action() };
 
-	/** Saves the checkbox and reloads the branding, and repeats that if the checkbox has changed meanwhile. */
-	async function saveBox() {
-		for (let sent; sent !== box.checked;) {
-			await saveLogoHasName(board, sent = box.checked);
-			await reload(board);
-		}
+	function hasName() {
+		if (logo.chosen) return logo.chosen.hasName;
+		return answer.saving.busy ? answer.checked : !!brand.logoHasName;
 	}
 
-	box.addEventListener("change", async () => {
-		look.turnTo("join");
-		if (unsaved.has("logo")) return look.render(); // it is saved with the logo
-		if (saving) return;
-		saving = true;
-		try {
-			await saveBox();
+	/** @param {boolean} checked @param {import("./picture.js").Chosen | undefined} chosen */
+	function setHasName(checked, chosen) {
+		turnTo("join");
+		if (chosen) chosen.hasName = checked;
+		answer = { checked, saving: new Action() };
+		return answer.saving.run(async () => {
+			await board.store.resource(branding).saved();
+			if (chosen && !chosen.saved) return; // the answer will be saved with the logo
+			await changeBranding(board, () => sendLogoHasName(board, checked));
 			announce(shared.saved);
-		} catch (error) {
-			hasName.setError(explain(error, "logo"));
-			await reload(board);
-		}
-		saving = false;
-		look.render();
-	});
+		});
+	}
+
+	function drawCheckbox() {
+		const { chosen } = logo;
+		return (chosen || brand.logo) && field({
+			label: words.logoHasName,
+			hint: words.logoHasNameHint,
+			error: explain(answer.saving.error, "logo"),
+			subject: "logo",
+			checked: hasName(),
+			oninput: event => setHasName(event.target.checked, chosen),
+		});
+	}
 
 	return {
-		element: card(words.logo, picture.element, make("small", {}, words.logoHint), hasName.element),
-		render() {
-			const chosen = unsaved.get("logo");
-			if (!chosen && !saving) box.checked = !!brand.logoHasName;
-			hasName.element.hidden = !chosen && !brand.logo;
-			picture.render();
-			look.preview({ logo: chosen, logoHasName: box.checked });
-		},
+		draw: () => card(words.logo,
+			logo.draw({ label: words.theLogo, reveal: () => turnTo("join") }),
+			h("small", {}, words.logoHint),
+			drawCheckbox()),
+		draft: () => ({ logo: logo.chosen?.url, logoHasName: hasName() }),
 	};
 }

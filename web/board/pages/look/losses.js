@@ -1,6 +1,6 @@
 /** Says what attendees lose by a change of the teams. */
 
-import { confirmDanger } from "../../../lib/dom.js";
+import { confirmDanger } from "../../../lib/ui/dialog.js";
 import shared from "../../../words/board/console.js";
 import words from "../../../words/board/look.js";
 import { send } from "./items.js";
@@ -28,4 +28,9 @@ export const describeLosses = losses => [
 ];
 
 /** @param {TeamLoss[]} losses */
-export const confirmLosses = losses => confirmDanger(words.lossAsk, [...describeLosses(losses), words.lossUndo], words.lossSave, shared.cancel);
+export const confirmLosses = losses => confirmDanger({
+	title: words.lossAsk,
+	lines: [...describeLosses(losses), words.lossUndo],
+	confirm: words.lossSave,
+	cancel: shared.cancel,
+});

@@ -1,116 +1,198 @@
 /** The controls for one image. A chosen file is converted and previewed first, and saved only when the organiser says so. */
 
-import { Refused } from "../../../lib/api.js";
-import { button, confirmDanger, make } from "../../../lib/dom.js";
+import { refreshBrand } from "../../../lib/brand.js";
+import { Action, button } from "../../../lib/ui/action.js";
+import { confirmDanger } from "../../../lib/ui/dialog.js";
+import { focusIfLost, h } from "../../../lib/ui/draw.js";
+import { Resource } from "../../../lib/ui/resource.js";
 import shared from "../../../words/board/console.js";
 import words from "../../../words/board/look.js";
-import { describeError } from "../../errors.js";
-import { actions, announce, progress, technical } from "../../parts.js";
+import { actions, announce, progress } from "../../parts.js";
+import { explainFully, isStale } from "./explain.js";
 import { fileButton, imageTypes, uploadable } from "./files.js";
-import { branding, imageOf, itemIn, reload, removal, save, send, sourceLine } from "./items.js";
-
-const isStale = (/** @type {unknown} */ error) => error instanceof Refused && error.reason === "STALE";
-
-/** Words an error about an item. @param {unknown} error @param {string} name @returns {string} */
-export function explain(error, name) {
-	if (!(error instanceof Refused) || error.passes) return describeError(error);
-	if (isStale(error)) return words.stalePicture;
-	if (error.reason === "UPLOAD_TOO_LARGE") return words.full;
-	if (error.reason !== "MALFORMED") return shared.notSaved;
-	const { problem, other } = error.metadata;
-	return { no_name: words.noName, long_name: words.longName, taken: words.takenName({ name: other }) }[problem] ?? (name === "teams" ? words.badList : words.badImage);
-}
-
-/** The same, followed by the gateway's own words. @param {unknown} error @param {string} name */
-export const explainFully = (error, name) => [explain(error, name), ...error instanceof Refused && !error.passes && !isStale(error) ? [technical(error.message)] : []];
+import { branding, imageOf, itemIn, removal, save, send, sendLogoHasName } from "./items.js";
+import { sourceLine } from "./source.js";
 
 /**
- * @param {Pick<import("../look.js").Look, "board" | "unsaved" | "render">} look @param {string} name the item
- * @param {() => string} label what the image is, within a sentence
- * @param {() => void} reveal turns the preview to the image
- * @param {{ chosen: (converted: import("../../../lib/messages.js").SaveBrandingResponse) => void, saving: () => Promise<void> }} [also] for a
- *   setting that is saved with the image. Its `saving` also reloads the branding
+ * @import { Board } from "../../router.js"
+ * @typedef {{ file: File, chosenAt: number }} Choice The time identifies it.
+ * @typedef {object} Chosen a converted file
+ * @property {number} chosenAt
+ * @property {Blob} file
+ * @property {string} url of the converted image
+ * @property {string} version the version that it is to replace
+ * @property {boolean} hasName whether a logo contains the event's name
+ * @property {boolean} [saved]
  */
-export function pictureControl(look, name, label, reveal, also) {
-	const { board, unsaved } = look, item = () => itemIn(board.store.get(branding), name);
-	const image = make("img", { alt: "" }), empty = make("span", {}, name === "logo" ? words.noLogo : words.noPicture);
-	const failure = make("div", { id: `${name}-error`, className: "error", role: "alert" }), working = progress();
-	const loss = [name === "logo" ? words.logoLoss : words.pictureLoss, words.removeMeans];
-	const source = sourceLine(board, name, label, async () => !imageOf(name) || confirmDanger(words.useFileAsk, loss, words.useFile, shared.cancel));
-	/** The chosen file, and the version that it is to replace. @type {{ file: Blob, version: string } | undefined} */
-	let chosen;
-	let turn = 0;
-	/** The latest save. A file that is chosen meanwhile waits for it, so that it replaces the new version. */
-	let saving = Promise.resolve();
+/**
+ * @typedef {object} Options
+ * @property {string} label what the image is, within a sentence
+ * @property {() => void} [reveal] turns the preview to the image
+ */
 
-	const choose = fileButton("", { id: name, accept: imageTypes }, ([picked]) => saving.then(() => convert(picked)));
-	const convert = (/** @type {File} */ picked) => attempt(words.converting, async () => {
-		const mine = ++turn, { version } = item(), file = await uploadable(picked), converted = await send(board, { item: name, dryRun: true }, file);
-		if (mine !== turn) return;
-		chosen = { file, version };
-		unsaved.set(name, `data:image/${name === "logo" ? "png" : "jpeg"};base64,${converted.image}`);
-		also?.chosen(converted);
-		reveal();
-	});
-	const saveChosen = () => saving = attempt(words.saving, async () => {
-		const sent = chosen;
-		if (!sent) return;
-		try {
-			await send(board, { item: name, version: sent.version }, sent.file);
-			await (also ? also.saving() : reload(board));
-		} catch (error) {
-			await reload(board);
-			if (isStale(error)) sent.version = item().version; // the next press replaces theirs
-			throw error;
-		}
-		if (chosen === sent) drop();
-		announce(shared.saved);
-	});
-	const keep = button(name === "logo" ? words.saveLogo : words.savePicture, saveChosen, { className: "act" });
-	const cancel = button(shared.cancel, () => attempt("", async () => drop()));
-	const remove = button(words.remove, async () => {
-		const before = item();
-		if (!await confirmDanger(words.removeAsk({ what: label() }), before.saved ? loss : loss.slice(0, 1), words.remove, shared.cancel)) return;
-		await attempt(words.saving, async () => {
-			await save(board, { item: name, version: before.version, change: removal(before) });
-			choose.input.focus();
-			announce(words.removed);
-		});
-	});
-	const note = make("small", {}, shared.unsaved);
-	choose.input.setAttribute("aria-describedby", failure.id);
+const logoWords = { none: words.noLogo, save: words.saveLogo, loss: words.logoLoss };
+const pictureWords = { none: words.noPicture, save: words.savePicture, loss: words.pictureLoss };
 
-	function drop() {
-		chosen = undefined;
-		unsaved.delete(name);
-		choose.input.focus();
+/** A page's images, by item. A chosen file stays while its controls are not drawn. */
+export class Pictures {
+	/** @type {Map<string, ReturnType<typeof pictureControl>>} */
+	#controls = new Map();
+	#board;
+
+	/** @param {Board} board */
+	constructor(board) {
+		this.#board = board;
 	}
 
-	/** @param {string} text @param {() => Promise<void>} work */
-	async function attempt(text, work) {
-		working.show(text);
-		failure.textContent = "";
-		await work().catch(error => failure.replaceChildren(...explainFully(error, name)));
-		choose.input.ariaInvalid = failure.textContent ? "true" : null;
-		working.show("");
-		look.render();
+	/** @param {string} name */
+	of(name) {
+		const control = this.#controls.get(name) ?? pictureControl(this.#board, name);
+		this.#controls.set(name, control);
+		return control;
+	}
+
+	/** The URL of an image that is chosen but not saved. @param {string} name */
+	unsaved(name) {
+		return this.#controls.get(name)?.chosen?.url;
+	}
+
+	/** @param {string} name */
+	discard(name) {
+		this.#controls.delete(name);
+	}
+}
+
+/** @param {Board} board @param {string} name the item */
+function pictureControl(board, name) {
+	const source = board.store.resource(branding);
+	const isLogo = name === "logo";
+	const texts = isLogo ? logoWords : pictureWords;
+	const conversion = new Resource(convert, { keepPrevious: true });
+	const saving = new Action();
+	const item = () => itemIn(source.value, name);
+	const unsaved = () => conversion.value?.saved ? undefined : conversion.value;
+	const failure = () => saving.error ?? conversion.error;
+	const returnFocus = () => focusIfLost(`[id="${name}"]`, { preventScroll: true });
+
+	/** @param {Choice} choice @param {AbortSignal} signal @returns {Promise<Chosen>} */
+	async function convert(choice, signal) {
+		await source.saved(); // the organiser's own save is no conflict
+		const { version } = item();
+		const file = await uploadable(choice.file);
+		const { image, logoHasName } = await send(board, { item: name, dryRun: true }, file, signal);
+		const url = `data:image/${isLogo ? "png" : "jpeg"};base64,${image}`;
+		return { chosenAt: choice.chosenAt, file, url, version, hasName: !!logoHasName };
+	}
+
+	/** @param {File} file @param {Options["reveal"]} reveal */
+	async function choose(file, reveal) {
+		saving.dismiss();
+		if (await conversion.open({ file, chosenAt: performance.now() })) reveal?.();
+	}
+
+	/** @param {Chosen} chosen */
+	async function write(chosen) {
+		await send(board, { item: name, version: chosen.version }, chosen.file);
+		if (isLogo) await sendLogoHasName(board, chosen.hasName);
+		await refreshBrand();
+		chosen.saved = true;
+	}
+
+	/** @param {Chosen} chosen */
+	async function saveChosen(chosen) {
+		if (conversion.error) conversion.set(chosen); // clears the error about a later file
+		try {
+			await source.save(() => write(chosen));
+		} catch (error) {
+			if (isStale(error)) {
+				await Promise.all([source.refresh(), refreshBrand()]);
+				chosen.version = item().version; // the next press replaces the other organiser's image
+			}
+			throw error;
+		}
+		returnFocus();
+		announce(shared.saved);
+	}
+
+	function cancel() {
+		conversion.clear();
+		returnFocus();
+	}
+
+	/** @param {import("../../../lib/messages.js").BrandingItem} shown @param {string} label */
+	async function remove(shown, label) {
+		const lines = shown.saved ? [texts.loss, words.removeMeans] : [texts.loss];
+		if (!await confirmDanger({ title: words.removeAsk({ what: label }), lines, confirm: words.remove, cancel: shared.cancel })) return;
+		conversion.clear();
+		await saving.run(async () => {
+			await save(board, { item: name, version: shown.version, change: removal(shown) });
+			returnFocus();
+			announce(words.removed);
+		});
+	}
+
+	async function confirmFile() {
+		if (!imageOf(name)) return true;
+		return confirmDanger({ title: words.useFileAsk, lines: [texts.loss, words.removeMeans], confirm: words.useFile, cancel: shared.cancel });
+	}
+
+	/** @param {Chosen} chosen @param {string} label */
+	function drawUnsaved(chosen, label) {
+		const both = { action: saving, subject: `${name} ${chosen.chosenAt}` };
+		return [
+			button(texts.save, { ...both, className: "act", ariaLabel: `${texts.save}: ${label}`, run: () => saveChosen(chosen) }),
+			button(shared.cancel, { ...both, ariaLabel: `${shared.cancel}: ${label}`, run: cancel }),
+			h("small", {}, shared.unsaved),
+		];
+	}
+
+	/** Its own action covers the question, during which nothing is being saved. @param {string} label */
+	function drawRemove(label) {
+		const shown = item();
+		return button(words.remove, { action: saving.busy ? saving : undefined, ariaLabel: `${words.remove}: ${label}`, run: () => remove(shown, label) });
+	}
+
+	/** @param {string | undefined} src @param {Options} options */
+	function drawChoose(src, { label, reveal }) {
+		const verb = src ? words.replace : words.choose;
+		return fileButton(verb, {
+			id: name,
+			accept: imageTypes,
+			main: isLogo && !src,
+			ariaLabel: `${verb}: ${label}`,
+			ariaInvalid: failure() ? "true" : undefined,
+			"aria-describedby": `${name}-error`,
+			choose: ([file]) => choose(file, reveal),
+		});
+	}
+
+	function progressText() {
+		if (saving.busy) return words.saving;
+		return conversion.loading ? words.converting : "";
+	}
+
+	/** @param {Options} options */
+	function draw(options) {
+		const { label } = options;
+		const chosen = unsaved();
+		const src = chosen?.url ?? imageOf(name);
+		return h("div", { key: name, className: "picture" },
+			h("div", { className: isLogo ? "thumbnail" : "thumbnail round" },
+				h("img", { alt: "", src, hidden: !src }),
+				!src && h("span", {}, texts.none)),
+			h("div", {},
+				actions(drawChoose(src, options), chosen && drawUnsaved(chosen, label), !chosen && src && drawRemove(label)),
+				progress(progressText()),
+				h("div", { id: `${name}-error`, className: "error", role: "alert" }, explainFully(failure(), name)),
+				sourceLine(board, { name, label, confirm: confirmFile })));
 	}
 
 	return {
-		element: make("div", { className: "picture" }, make("div", { className: name === "logo" ? "thumbnail" : "thumbnail round" }, image, empty),
-			make("div", {}, actions(choose.element, keep, cancel, remove, note), working.element, failure, source.element)),
-		/** Saves the chosen file, if there is one. It shows any error, and resolves to whether it succeeded. */
-		save: () => saveChosen().then(() => !chosen),
-		render() {
-			const src = unsaved.get(name) ?? imageOf(name), verb = src ? words.replace : words.choose;
-			if (src && image.getAttribute("src") !== src) image.src = src;
-			[image.hidden, empty.hidden, remove.hidden] = [!src, !!src, !src || !!chosen];
-			choose.element.classList.toggle("first", name === "logo" && !src);
-			keep.hidden = cancel.hidden = note.hidden = !chosen;
-			if (choose.caption.textContent !== verb) choose.caption.textContent = verb;
-			choose.input.ariaLabel = `${verb}: ${label()}`;
-			for (const one of [keep, cancel, remove]) one.ariaLabel = `${one.textContent}: ${label()}`;
-			source.render();
+		draw,
+		get chosen() {
+			return unsaved();
 		},
+		/** Shows any error, and resolves to whether it succeeded. @param {Chosen} chosen */
+		save: chosen => saving.run(() => saveChosen(chosen)),
 	};
 }

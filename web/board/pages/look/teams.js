@@ -1,126 +1,154 @@
 /** The card with the teams: their list, their members and the organisations that nearly match one. */
 
 import { Refused } from "../../../lib/api.js";
-import { button, confirmDanger, fill, make } from "../../../lib/dom.js";
+import { brand } from "../../../lib/brand.js";
+import { confirmDanger } from "../../../lib/ui/dialog.js";
+import { focus, h, memo } from "../../../lib/ui/draw.js";
 import consoleWords from "../../../words/board/console.js";
 import words from "../../../words/board/look.js";
-import { editor } from "../../editor.js";
+import { Editor } from "../../editor.js";
 import { FieldErrors } from "../../field.js";
-import { actions, callout, card, linkButton, more, pageURL } from "../../parts.js";
-import { branding, imageOf, itemIn, moveFocus, save, sourceLine } from "./items.js";
+import { same } from "../../merge.js";
+import { callout, card, more } from "../../parts.js";
+import { explain } from "./explain.js";
+import { fileButton } from "./files.js";
+import { branding, itemIn, save } from "./items.js";
 import { confirmLosses, describeLosses, teamLosses } from "./losses.js";
-import { explain } from "./picture.js";
-import { teamImport } from "./team-import.js";
-import { previewID, rowOf, splitAliases, teamList, withAliases } from "./team-list.js";
+import { sourceLine } from "./source.js";
+import { teamAdvice } from "./team-advice.js";
+import { importTeams } from "./team-import.js";
+import { teamList } from "./team-list.js";
 import { teamPictures } from "./team-pictures.js";
+import { previewID, rowOf, splitAliases, withAliases } from "./team-rows.js";
 
-/** @import { Row } from "./team-list.js" */
+/**
+ * @import { AskOnce } from "../../editor.js"
+ * @import { Row } from "./team-rows.js"
+ */
 
-const members = "TeamService/PreviewTeams";
 /** Counting decrypts every invitation, so it is repeated only once in this many rounds of polling, and when the teams change. */
 const countRounds = 30;
-const shownMisses = 5;
+const formID = "look-teams";
+
+const focusCard = () => focus("#look .card:has(> .advice)", { preventScroll: true });
 
 /** @param {import("../look.js").Look} look */
 export function teamsCard(look) {
-	const { board } = look, { store } = board, advice = make("div", { className: "stack advice" });
-	/** The saved teams by id. @type {Map<string, import("../../../lib/messages.js").TeamPreview>} */
-	let counts = new Map();
-	let countedFor = "", allMisses = false;
-	const importer = teamImport(board, () => list.get(), change), pictures = teamPictures(board);
-	const list = teamList(look, id => counts.get(id), [importer.button, pictures.button]);
-	const source = sourceLine(board, "teams", () => words.theTeams, async () =>
-		confirmDanger(words.useFileAsk, [words.useFileMeans, ...describeLosses(await teamLosses(board, undefined))], words.useFile, consoleWords.cancel));
-	const tooLarge = callout("warning", make("p", {}, words.listTooLarge));
-	const form = editor(board, {
-		name: "look-teams", fields: { teams: list }, saveLabel: words.saveTeams,
-		read() {
-			const all = store.get(branding);
-			return all && { version: itemIn(all, "teams").version, values: { teams: all.teams.map(rowOf) } };
-		},
-		changed: preview,
-		async save(values, version, askOnce) {
-			const rows = /** @type {Row[]} */ (values.teams), filled = rows.filter(row => (row.id + row.name + row.aliases).trim());
-			const json = JSON.stringify(filled.map(row => ({ ...row, aliases: splitAliases(row.aliases) })));
-			try {
-				const losses = await teamLosses(board, json);
-				if (losses.length) {
-					// A list that is out of date would seem to remove the teams that someone else has added.
-					await store.refresh([branding]);
-					if (itemIn(store.get(branding), "teams").version !== version) throw new Refused({ code: "failed_precondition", reason: "STALE" });
-					if (!await askOnce(losses.map(({ name, members: n }) => [name, n]).sort(), () => confirmLosses(losses))) return false;
-				}
-				return await save(board, { item: "teams", version }, json);
-			} catch (error) {
-				if (!(error instanceof Refused && error.metadata.field)) throw error;
-				list.blame(rows.indexOf(filled[Number(error.metadata.team)]));
-				throw new FieldErrors({ teams: explain(error, "teams") });
-			}
-		},
+	const { board } = look;
+	const source = board.store.resource(branding);
+	const members = board.store.resource("TeamService/PreviewTeams");
+	const byID = memo((/** @type {typeof members.value} */ response) => new Map(response?.teams.map(team => [team.id, team])));
+	const counted = (/** @type {string} */ id) => byID(members.value).get(id);
+	const savedVersion = () => itemIn(source.value, "teams").version;
+	const uploads = teamPictures(board);
+	const list = teamList(look, { counted, edit: teams => editor.edit({ teams }) });
+	/** @type {Editor} */
+	const editor = new Editor(board, {
+		name: formID,
+		labels: { teams: words.teams },
+		source,
+		read: () => source.value && { version: savedVersion(), values: { teams: source.value.teams.map(rowOf) } },
+		changed: values => list.follow(values.teams),
+		save: (values, version, askOnce) => saveTeams(values.teams, version, askOnce),
 	});
-	const editing = make("div", {}, form.element);
-	const element = card(words.teams, make("p", { className: "quiet" }, words.teamsHint), advice, tooLarge, editing, pictures.element, importer.element, source.element,
-		more("", make("p", {}, words.teamsHelp)));
+	/** @returns {Row[]} */
+	const rows = () => editor.values.teams ?? [];
+	/** The saved teams whose members were counted last. */
+	let countedFor = source.value?.teams;
+	/** The rows that were last submitted for saving. @type {Row[] | undefined} */
+	let submitted;
 
-	function preview() {
-		look.preview({ teams: list.get().filter(row => row.name.trim()).map(row =>
-			({ id: previewID(row), name: row.name, picture: look.unsaved.get(`team/${row.id}`) ?? imageOf(`team/${row.id}`) })) });
+	/** @param {Row[]} typed @param {string} version @param {AskOnce} askOnce */
+	async function saveTeams(typed, version, askOnce) {
+		submitted = typed;
+		const filled = typed.filter(row => (row.id + row.name + row.aliases).trim());
+		const json = JSON.stringify(filled.map(row => ({ ...row, aliases: splitAliases(row.aliases) })));
+		try {
+			if (!await acceptLosses(json, version, askOnce)) return false;
+			await save(board, { item: "teams", version }, json);
+			return true;
+		} catch (error) {
+			if (!(error instanceof Refused && error.metadata.field)) throw error;
+			list.blame(filled[Number(error.metadata.team)]);
+			throw new FieldErrors({ teams: explain(error, "teams") });
+		}
+	}
+
+	/** @param {string} json the new list @param {string} version @param {AskOnce} askOnce */
+	async function acceptLosses(json, version, askOnce) {
+		const losses = await teamLosses(board, json);
+		if (!losses.length) return true;
+		// A list that is out of date would seem to remove the teams that someone else has added.
+		await source.refresh();
+		if (savedVersion() !== version) throw new Refused({ code: "failed_precondition", reason: "STALE" });
+		return askOnce(losses.map(loss => `${loss.name} ${loss.members}`).sort(), () => confirmLosses(losses));
+	}
+
+	async function confirmFile() {
+		const lines = [words.useFileMeans, ...describeLosses(await teamLosses(board, undefined))];
+		return confirmDanger({ title: words.useFileAsk, lines, confirm: words.useFile, cancel: consoleWords.cancel });
 	}
 
 	/** Replaces the list. It is saved at once, unless that would also save other edits. @param {Row[]} teams */
-	function change(teams) {
-		const alone = !form.isEdited();
-		form.edit({ teams });
+	function apply(teams) {
+		const alone = !editor.isEdited || editor.saving.busy && rows() === submitted;
+		editor.edit({ teams });
 		look.turnTo("teams");
-		if (alone) form.element.requestSubmit();
-		else form.element.querySelector(/** @type {"button"} */ (":scope > .actions > .act"))?.focus();
+		if (alone) {
+			submitted = teams;
+			void editor.saveEdits();
+		} else {
+			focus(`#${formID}-save`);
+		}
 	}
 
-	/** @param {import("../../../lib/messages.js").NearMiss} miss */
-	function nearMiss({ organisation, invitations, teams }) {
-		const add = (/** @type {string} */ team) => button(teams.length > 1 ? words.addTo({ team }) : words.addAlias, () => {
-			moveFocus(element);
-			change(list.get().map(row => counts.get(row.id)?.name === team ? withAliases(row, splitAliases(organisation)) : row));
-		}, { ariaLabel: `${teams.length > 1 ? words.addTo({ team }) : words.addAlias}: ${organisation}` });
-		return make("li", {}, make("span", {}, make("strong", {}, make("bdi", {}, organisation)), " ", words.resembles({ teams: teams.join(", "), n: invitations })), actions(...teams.map(add)));
+	/** @type {import("./team-advice.js").AddAlias} */
+	function addAlias({ team, organisation }) {
+		focusCard();
+		apply(rows().map(row => counted(row.id)?.name === team ? withAliases(row, splitAliases(organisation)) : row));
 	}
 
-	function renderAdvice() {
-		const { teams = [], teamsWithoutMembers: empty = [], nearMisses = [] } = store.get(members) ?? {};
-		const typed = new Set(nearMisses.length ? list.get().flatMap(row => splitAliases(row.aliases)) : []), misses = nearMisses.filter(miss => !typed.has(miss.organisation));
-		const shown = allMisses ? misses : misses.slice(0, shownMisses), nobody = empty.length === teams.length;
-		fill(advice, [empty, shown, misses.length, nobody], () => [
-			shown.length > 0 && callout("warning", make("p", {}, words.nearMisses), make("ul", { className: "lines" }, ...shown.map(nearMiss)),
-				shown.length < misses.length && actions(button(words.allMisses({ n: misses.length }), () => {
-					allMisses = true;
-					renderAdvice();
-				}))),
-			empty.length > 0 && (nobody ? callout("info", make("p", {}, words.noMembersYet), actions(linkButton(words.openGuests, pageURL("guests"))))
-				: callout("warning", make("p", {}, words.withoutMembers({ n: empty.length })), actions(button(words.showEmpty, list.showEmpty)))),
-		].filter(part => !!part));
+	function drawList() {
+		const choose = (/** @type {File[]} */ [file]) => importTeams(board, file, { rows, apply });
+		const tools = [
+			fileButton(words.importList, { id: "team-list", accept: ".csv,.tsv,.txt,.xlsx", choose }),
+			!!source.value?.teams.length && uploads.drawButton(),
+		];
+		return list.draw({ error: editor.errors.teams, tools });
 	}
 
-	const recount = () => store.refresh([members]);
+	function draw() {
+		const tooLarge = !!source.value?.aliasesOmitted;
+		return card(words.teams,
+			h("p", { className: "quiet" }, words.teamsHint),
+			teamAdvice({ counted: members.value, rows: rows(), addAlias, showEmpty: list.showEmpty }),
+			tooLarge && callout("warning", h("p", {}, words.listTooLarge)),
+			!tooLarge && h("div", {}, editor.draw(drawList, { saveLabel: words.saveTeams })),
+			uploads.drawOutcome(),
+			sourceLine(board, { name: "teams", label: words.theTeams, confirm: confirmFile }),
+			more("", h("p", {}, words.teamsHelp)));
+	}
+
+	function draft() {
+		const saved = new Map(brand.teams?.map(({ id, picture }) => [id, picture]));
+		const pictureOf = (/** @type {Row} */ { id }) => look.pictures.unsaved(`team/${id}`) ?? saved.get(id);
+		const named = rows().filter(row => row.name.trim());
+		return { teams: named.map(row => ({ id: previewID(row), name: row.name, picture: pictureOf(row) })) };
+	}
 
 	return {
-		element, count: recount,
-		tick: (/** @type {number} */ round) => (round % countRounds === countRounds - 1 || store.error(members)) && recount(),
-		show() {
-			look.turnTo("teams");
-			moveFocus(element);
-			element.scrollIntoView();
+		draw,
+		draft,
+		count: () => members.refresh(),
+		tick: (/** @type {number} */ round) => (round % countRounds === countRounds - 1 || members.error) && members.poll(),
+		update() {
+			const teams = source.value?.teams;
+			if (countedFor && !same(countedFor, teams)) void members.refresh();
+			countedFor = teams;
 		},
-		render() {
-			const all = store.get(branding), saved = JSON.stringify(all?.teams), changed = countedFor && countedFor !== saved;
-			countedFor = saved;
-			if (changed) void recount();
-			counts = new Map(store.get(members)?.teams.map(team => [team.id, team]));
-			[tooLarge.hidden, editing.hidden, pictures.button.hidden] = [!all?.aliasesOmitted, !!all?.aliasesOmitted, !all?.teams.length];
-			form.render();
-			list.render();
-			source.render();
-			renderAdvice();
-			preview();
+		reveal() {
+			look.turnTo("teams");
+			focusCard()?.scrollIntoView();
 		},
 	};
 }

@@ -4,7 +4,7 @@ import { persist, Refused } from "../../../lib/api.js";
 import { brand, refreshBrand } from "../../../lib/brand.js";
 import { fromBase64, toBase64 } from "../../../lib/bytes.js";
 import words from "../../../words/board/look.js";
-import { branding, imageOf, itemIn, reload, removal, saveLogoHasName, send } from "./items.js";
+import { branding, changeBranding, imageOf, itemIn, removal, send, sendLogoHasName } from "./items.js";
 import { describeLosses, teamLosses } from "./losses.js";
 
 /**
@@ -17,7 +17,8 @@ import { describeLosses, teamLosses } from "./losses.js";
  */
 
 /** The requests in flight at once, and how long one is repeated after transient errors. */
-const parallel = 4, patienceMs = 120_000;
+const parallel = 4;
+const patienceMs = 120_000;
 
 /** Runs work for each value, and stops at the first error. @template T @param {T[]} values @param {(value: T) => Promise<void>} work */
 async function inParallel(values, work) {
@@ -53,7 +54,8 @@ export async function exportLook({ api }) {
 	const { colour, teams, aliasesOmitted } = await api.call(branding);
 	if (aliasesOmitted) throw new Error(words.listTooLarge);
 	if (!await refreshBrand()) throw unavailable();
-	const ids = brand.collectibles.map(({ id }) => id), items = ["logo", ...ids.map(id => `picture/${id}`), ...teams.map(({ id }) => `team/${id}`)];
+	const ids = brand.collectibles.map(({ id }) => id);
+	const items = ["logo", ...ids.map(id => `picture/${id}`), ...teams.map(({ id }) => `team/${id}`)];
 	const image = await exportImages(items);
 	return {
 		colour, logo: image("logo"), ...brand.logo && { logoHasName: !!brand.logoHasName },
@@ -66,7 +68,8 @@ const listOf = (/** @type {ExportedLook["teams"]} */ teams) => JSON.stringify(te
 
 /** Says what attendees lose if this look is imported. @param {import("../../router.js").Board} board @param {ExportedLook} data */
 export async function lossesOfLook(board, { logo = "", pictures = {}, teams = [] }) {
-	const [losses] = await Promise.all([teamLosses(board, listOf(teams)), refreshBrand()]), pictured = new Set(teams.filter(team => team.picture).map(team => team.id));
+	const [losses] = await Promise.all([teamLosses(board, listOf(teams)), refreshBrand()]);
+	const pictured = new Set(teams.filter(team => team.picture).map(team => team.id));
 	const n = brand.collectibles.filter(({ id, picture }) => picture && !pictures[id]).length + (brand.teams ?? []).filter(({ id, picture }) => picture && !pictured.has(id)).length;
 	return [...describeLosses(losses), ...brand.logo && !logo ? [words.logoLoss] : [], ...n ? [words.picturesLoss({ n })] : []];
 }
@@ -80,7 +83,7 @@ function patiently(board, work) {
 export const bytes = (/** @type {string} */ base64) => base64 && /** @type {BlobPart} */ (fromBase64(base64));
 
 /**
- * Saves exported items, and removes those whose value is "".
+ * Saves exported items, and removes those whose value is "". Call it within changeBranding.
  * @param {import("../../router.js").Board} board @param {import("../../../lib/messages.js").GetBrandingResponse} all the items to replace
  * @param {Map<string, BlobPart>} values by item @param {(done: number, total: number) => void} [progress]
  */
@@ -100,8 +103,9 @@ export async function importItems(board, all, values, progress) {
  */
 export async function importLook(board, { colour = "", logo = "", logoHasName = false, pictures = {}, teams = [] }, progress = () => {}) {
 	const load = () => patiently(board, signal => board.api.call(branding, {}, signal));
-	try {
-		const list = listOf(teams), { version } = itemIn(await load(), "teams");
+	await changeBranding(board, async () => {
+		const list = listOf(teams);
+		const { version } = itemIn(await load(), "teams");
 		const saved = await patiently(board, signal => send(board, { item: "teams", version }, list, signal));
 		const all = await load(); // the teams decide which files are pictures
 		/** @type {Map<string, BlobPart>} */
@@ -110,8 +114,6 @@ export async function importLook(board, { colour = "", logo = "", logoHasName = 
 		for (const [id, picture] of Object.entries(pictures)) values.set(`picture/${id}`, bytes(picture));
 		for (const [i, { id }] of saved.teams.entries()) if (teams[i].picture) values.set(`team/${id}`, bytes(teams[i].picture));
 		await importItems(board, all, values, progress);
-		await patiently(board, () => saveLogoHasName(board, logoHasName));
-	} finally {
-		await reload(board);
-	}
+		await patiently(board, () => sendLogoHasName(board, logoHasName));
+	});
 }

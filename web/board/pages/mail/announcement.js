@@ -1,17 +1,23 @@
 /** Chooses who gets an announcement by mail, and shows its preview. The card for sending shows the progress. */
 
 import { Refused } from "../../../lib/api.js";
-import { button, fill, make } from "../../../lib/dom.js";
+import { Action, button } from "../../../lib/ui/action.js";
+import { focusIfLost, h } from "../../../lib/ui/draw.js";
+import { bind } from "../../../lib/ui/edits.js";
+import { Resource } from "../../../lib/ui/resource.js";
 import mailWords from "../../../words/board/mail.js";
 import { field } from "../../field.js";
 import { actions, callout } from "../../parts.js";
 import { confirmPlan, replacesPaused } from "./confirm.js";
 import { foldedCard } from "../../folded.js";
-import { errorCallout, mailCallout } from "./notices.js";
+import { errorCallout, mailCallout, mailCallouts } from "./notices.js";
 import { drawAnnouncement } from "./preview.js";
 import { parseSelection } from "./selection.js";
 
-/** @typedef {import("../../../lib/messages.js").MailingPlan} MailingPlan */
+/**
+ * @import { MailingPlan, MailSetup, Notice } from "../../../lib/messages.js"
+ * @typedef {{ announcement: string, selection?: import("./selection.js").Selection, retryRejected: boolean }} Request
+ */
 
 const words = mailWords.announcement;
 /** A plan reads the whole guest list, so it is repeated only once in this many rounds of polling. */
@@ -19,102 +25,132 @@ const planRounds = 5;
 const joined = JSON.stringify({ states: ["GUEST_STATE_JOINED"] });
 const notJoined = JSON.stringify({ states: ["READY", "NO_LINK", "WITHHELD", "DOUBTFUL", "UNCONFIRMED"].map(state => `GUEST_STATE_${state}`) });
 
-/** Replaces a select's options. The choice stays if it still exists. @param {HTMLSelectElement} control @param {string[][]} options values and labels @param {string} chosen */
-function setOptions(control, options, chosen) {
-	fill(control, options, () => options.map(([value, text]) => make("option", { value }, text)));
-	if (control.value !== chosen) control.value = chosen;
-}
+/** @param {MailingPlan | undefined} plan @param {string} code */
+const hasNotice = (plan, code) => !!plan?.notices.some(notice => notice.code === code);
 
 /** @param {import("../../router.js").Board} board */
 export function announcementCard({ api, store }) {
-	const mailing = () => store.get("MailService/GetMailing"), setup = () => store.get("MailService/GetMailSetup");
-	const which = make("select", { dir: "auto", oninput: () => choose(which.value, audience) }), to = make("select", { oninput: () => choose(id, to.value) });
-	const whichField = field(words.which, which), retry = field(mailWords.sending.retry, make("input", { type: "checkbox", oninput: render }));
-	const status = make("p", { role: "status" }), notes = make("div", { className: "stack" }), failure = make("div", { className: "stack", role: "alert" });
-	const send = button(words.send, start), sample = make("div");
-	const fold = foldedCard(words.title, make("div", { className: "mail-editing" },
-		make("div", { className: "stack" }, whichField.element, field(words.to, to, words.toHint).element, status, actions(send), failure, notes, retry.element), sample));
-	/** The announcement and the selection, as JSON, that are chosen and that the address names. */
-	let id = "", audience = "", linked = "", selected = "";
-	/** @type {{ plan?: MailingPlan, error?: unknown }} */
-	let result = {};
-	let planned = "", turn = 0;
+	const mailing = store.resource("MailService/GetMailing");
+	const planned = new Resource((/** @type {{ request: Request }} */ { request }, signal) => dryRun(request, signal), { keepPrevious: true });
+	const starting = new Action();
+	/** The announcement, and the selection as JSON, that the address names. */
+	let linked = { id: "", audience: "" };
+	let chosen = linked;
+	let retryRejected = false;
 
-	const request = () => ({ announcement: id, selection: parseSelection(audience), retryRejected: retry.get() });
+	const announcements = () => store.get("OrganiserService/ListAnnouncements")?.announcements ?? [];
+	const chosenRequest = () => ({ announcement: chosen.id, selection: parseSelection(chosen.audience), retryRejected });
+	const isUnfolded = () => !!chosen.id && !!document.querySelector("#mail-announcement[open]");
+	const isRunning = () => mailing.value?.state === "MAILING_STATE_RUNNING";
 
-	/** @param {string} announcement @param {string} selection */
-	function choose(announcement, selection) {
-		[id, audience, result] = [announcement, selection, {}];
-		failure.replaceChildren();
-		render();
-	}
+	/** @param {Request} request @param {AbortSignal} [signal] */
+	const dryRun = (request, signal) => api.call("OrganiserService/MailAnnouncement", { ...request, dryRun: true }, signal);
 
-	async function plan() {
-		const mine = ++turn, outcome = await api.call("OrganiserService/MailAnnouncement", { ...request(), dryRun: true }).then(plan => ({ plan }), error => ({ error }));
-		if (mine !== turn) return;
-		result = outcome;
-		render();
-	}
-
-	async function start() {
-		failure.replaceChildren();
-		try {
-			const chosen = request(), latest = await api.call("OrganiserService/MailAnnouncement", { ...chosen, dryRun: true });
-			if (!await confirmPlan(latest, "announcement", replacesPaused(mailing()))) return;
-			await api.call("OrganiserService/MailAnnouncement", chosen);
-			await store.refresh();
-			document.querySelector("main")?.focus();
-		} catch (error) {
-			failure.replaceChildren(errorCallout(error));
+	/** Chooses an announcement if necessary, and loads the plan if anything that it depends on has changed. */
+	function update() {
+		const all = announcements();
+		if (!linked.id && !all.some(({ id }) => id === chosen.id)) {
+			const usual = all.find(({ pending }) => !pending) ?? all[0];
+			chosen = { ...chosen, id: usual?.id ?? "" };
+			planned.clear();
 		}
+		const key = { request: chosenRequest(), state: mailing.value?.state, startedMs: mailing.value?.startedMs, all };
+		if (isUnfolded() && !planned.hasKey(key)) void planned.open(key);
 	}
 
-	function renderChoices() {
-		const all = store.get("OrganiserService/ListAnnouncements")?.announcements ?? [], lists = store.get("GuestService/ListGuestLists")?.lists ?? [];
-		if (!linked && !all.some(one => one.id === id)) id = (all.find(one => !one.pending) ?? all[0])?.id ?? "";
-		setOptions(which, all.map(one => [one.id, one.text.replace(/\s+/g, " ")]), id);
-		whichField.element.hidden = all.every(one => one.id === id);
-		const options = [["", words.everyone], [joined, words.joined], [notJoined, words.notJoined], ...lists.map(({ name }) => [JSON.stringify({ list: name }), words.list({ name })])];
-		setOptions(to, selected && !options.some(([value]) => value === selected) ? [[selected, words.selected], ...options] : options, audience);
+	/** @param {Partial<typeof chosen>} change */
+	function choose(change) {
+		chosen = { ...chosen, ...change };
+		planned.clear();
+		starting.dismiss();
+		update();
 	}
 
-	function renderPlan() {
-		const { plan, error } = result, notices = plan?.notices ?? [], n = plan?.mailing?.remaining ?? 0, blocked = setup()?.announcementProblem;
-		const running = mailing()?.state === "MAILING_STATE_RUNNING", valid = !!parseSelection(audience);
-		const text = !plan || !valid ? "" : running ? words.busy : n ? words.waiting({ n }) : words.noneWaiting;
-		if (status.textContent !== text) status.textContent = text;
-		send.hidden = !n || !valid || running || !!blocked || notices.some(({ code }) => code === "announcement_pending");
-		send.className = linked || setup()?.problem ? "act" : "";
-		retry.element.hidden = !retry.get() && !notices.some(({ code }) => code === "announcement_rejected");
-		const badSelection = !valid || error instanceof Refused && error.code === "invalid_argument" && error.metadata.field !== "announcement";
-		fill(notes, [notices, String(error), badSelection, blocked], () => badSelection ? [callout("error", make("p", {}, mailWords.sending.badSelection))] : [
-			...error ? [errorCallout(error)] : [], ...blocked ? [mailCallout("error", blocked)] : [],
-			...notices.filter(({ code }) => code !== blocked?.code).map(notice => mailCallout("info", notice)),
-		]);
-		fill(sample, plan?.preview, () => plan?.preview ? drawAnnouncement(plan.preview, plan.mailing?.options?.message?.language ?? "en") : []);
+	/** @param {boolean} checked */
+	function setRetry(checked) {
+		retryRejected = checked;
+		update();
 	}
 
-	function render() {
-		renderChoices();
-		fold.element.hidden = !id || !setup()?.server?.address;
-		fold.openIf(!!linked || !!selected || setup()?.problem?.code === "event_closed");
-		if (fold.element.hidden || !fold.element.open) return;
-		const key = JSON.stringify([request(), mailing()?.state, mailing()?.startedMs, store.get("OrganiserService/ListAnnouncements")]);
-		if (key !== planned) void plan();
-		planned = key;
-		renderPlan();
+	/** @param {Request} request */
+	async function start(request) {
+		if (!await confirmPlan(await dryRun(request), "announcement", replacesPaused(mailing.value))) return;
+		await mailing.save(() => api.call("OrganiserService/MailAnnouncement", request));
+		focusIfLost("main");
 	}
 
-	fold.element.addEventListener("toggle", render);
+	/** The labels of the selections, by their JSON. */
+	function audiences() {
+		/** @type {Map<string, string>} */
+		const usual = new Map([["", words.everyone], [joined, words.joined], [notJoined, words.notJoined]]);
+		for (const { name } of store.get("GuestService/ListGuestLists")?.lists ?? []) {
+			usual.set(JSON.stringify({ list: name }), words.list({ name }));
+		}
+		return usual.has(linked.audience) ? usual : new Map([[linked.audience, words.selected], ...usual]);
+	}
+
+	function drawChoices() {
+		const texts = new Map(announcements().map(({ id, text }) => [id, text.replace(/\s+/g, " ")]));
+		const hasOthers = announcements().some(({ id }) => id !== chosen.id);
+		return [
+			hasOthers && field({ label: words.which, options: texts, dir: "auto", ...bind(chosen.id, id => choose({ id })) }),
+			field({ label: words.to, hint: words.toHint, options: audiences(), ...bind(chosen.audience, audience => choose({ audience })) }),
+		];
+	}
+
+	/** @param {number} n the number of recipients */
+	function statusText(n) {
+		if (isRunning()) return words.busy;
+		return n ? words.waiting({ n }) : words.noneWaiting;
+	}
+
+	/** @param {Notice[]} notices @param {Notice | undefined} blocked */
+	function drawNotes(notices, blocked) {
+		const { error } = planned;
+		const refused = error instanceof Refused && error.code === "invalid_argument" && error.metadata.field !== "announcement";
+		if (refused || !parseSelection(chosen.audience)) return callout("error", h("p", {}, mailWords.sending.badSelection));
+		return [
+			errorCallout(error),
+			blocked && mailCallout("error", blocked),
+			mailCallouts("info", notices.filter(({ code }) => code !== blocked?.code)),
+		];
+	}
+
+	/** @param {MailSetup} setup */
+	function drawContent({ problem, announcementProblem: blocked }) {
+		const plan = planned.error ? undefined : planned.value;
+		const request = chosenRequest();
+		const n = plan?.mailing?.remaining ?? 0;
+		const canSend = n > 0 && request.selection && !isRunning() && !blocked && !hasNotice(plan, "announcement_pending");
+		const canRetry = retryRejected || hasNotice(plan, "announcement_rejected");
+		const className = linked.id || problem ? "act" : "";
+		return h("div", { className: "mail-editing" },
+			h("div", { className: "stack" },
+				drawChoices(),
+				h("p", { role: "status" }, plan && request.selection && statusText(n)),
+				actions(canSend && button(words.send, { className, subject: request.announcement, action: starting, run: () => start(request) })),
+				h("div", { className: "stack", role: "alert" }, errorCallout(starting.error)),
+				h("div", { className: "stack" }, drawNotes(plan?.notices ?? [], blocked)),
+				canRetry && field({ label: mailWords.sending.retry, ...bind(retryRejected, setRetry) })),
+			h("div", {}, plan?.preview && drawAnnouncement(plan.preview, plan.mailing?.options?.message?.language ?? "en")));
+	}
+
 	return {
-		element: fold.element, render,
+		update,
+		/** @param {MailSetup} setup */
+		draw: setup => chosen.id && setup.server?.address && foldedCard({
+			id: "mail-announcement",
+			title: words.title,
+			content: drawContent(setup),
+			needed: !!linked.id || !!linked.audience || setup.problem?.code === "event_closed",
+			ontoggle: update,
+		}),
 		/** @param {URLSearchParams} query */
 		open(query) {
-			[linked, selected, planned] = [query.get("announcement") ?? "", query.get("selection") ?? "", ""];
-			fold.reset();
-			choose(linked, selected);
+			linked = { id: query.get("announcement") ?? "", audience: query.get("selection") ?? "" };
+			choose(linked);
 		},
 		/** @param {number} round */
-		tick: round => round % planRounds === 0 && fold.element.open && !fold.element.hidden && plan(),
+		tick: round => round % planRounds === 0 && isUnfolded() && planned.key && planned.poll(),
 	};
 }

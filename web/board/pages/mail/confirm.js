@@ -1,10 +1,11 @@
 /** Asks before a mailing starts or resumes. */
 
-import { ask, make } from "../../../lib/dom.js";
+import { ask } from "../../../lib/ui/dialog.js";
+import { h } from "../../../lib/ui/draw.js";
 import { locale } from "../../../lib/words.js";
 import words from "../../../words/board/mail.js";
 import { callout } from "../../parts.js";
-import { mailCallout } from "./notices.js";
+import { mailCallouts } from "./notices.js";
 
 const own = words.confirm;
 
@@ -12,7 +13,8 @@ const own = words.confirm;
 export function timeLeft({ remaining, options }) {
 	const minutes = remaining / (options?.rate || 1);
 	if (minutes < 1) return own.underAMinute;
-	const [amount, unit] = minutes < 90 ? [Math.round(minutes), "minute"] : [Math.round(minutes / 30) / 2, "hour"];
+	const unit = minutes < 90 ? "minute" : "hour";
+	const amount = unit === "minute" ? Math.round(minutes) : Math.round(minutes / 30) / 2;
 	return own.about({ time: amount.toLocaleString(locale, { style: "unit", unit, unitDisplay: "long" }) });
 }
 
@@ -25,14 +27,23 @@ export const replacesPaused = latest => latest?.state === "MAILING_STATE_PAUSED"
  * @returns {Promise<boolean>}
  */
 export async function confirmPlan({ mailing, recipients, notices }, action, warnings) {
-	const total = mailing?.remaining ?? 0, mayRepeat = notices.some(notice => notice.code === "mail_may_repeat");
-	const content = make("div", { className: "stack mail-plan" },
-		...notices.map(notice => mailCallout("warning", notice)), ...total ? warnings.map(text => callout("warning", make("p", {}, text))) : [],
-		total > 0 && make("details", { open: mayRepeat }, make("summary", {}, own.recipients), make("ul", {},
-			...recipients.map(({ attendee }) => make("li", {}, make("bdi", {}, attendee?.name), " ", make("small", {}, attendee?.email))),
-			total > recipients.length && make("li", {}, own.more({ n: total - recipients.length })))));
 	if (!mailing) return false;
-	if (!total && action !== "resume") return !!await ask(own.nobody, [own.nobodyWhy[action]], {}, words.close, content);
+	const total = mailing.remaining;
+	const mayRepeat = notices.some(notice => notice.code === "mail_may_repeat");
+	const details = h("div", { className: "stack mail-plan" },
+		mailCallouts("warning", notices),
+		total > 0 && warnings.map(text => callout("warning", h("p", {}, text))),
+		total > 0 && h("details", { open: mayRepeat },
+			h("summary", {}, own.recipients),
+			h("ul", {},
+				recipients.map(({ attendee }) => h("li", {}, h("bdi", {}, attendee?.name), " ", h("small", {}, attendee?.email))),
+				total > recipients.length && h("li", {}, own.more({ n: total - recipients.length })))));
+	const content = () => details;
+	if (!total && action !== "resume") {
+		await ask({ title: own.nobody, lines: [own.nobodyWhy[action]], content, cancel: words.close });
+		return false;
+	}
 	const lines = [own.summary({ n: total, time: timeLeft(mailing) }), own.background, ...mailing.announcement ? [own.final] : []];
-	return await ask(own.title[action], lines, { yes: action === "resume" ? own.resume : own.send }, words.cancel, content) === "yes";
+	const yes = action === "resume" ? own.resume : own.send;
+	return await ask({ title: own.title[action], lines, content, answers: { yes }, cancel: words.cancel }) === "yes";
 }

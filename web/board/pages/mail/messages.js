@@ -1,13 +1,15 @@
 /** The editor of the invitation and the reminder, with its preview. */
 
 import { brand } from "../../../lib/brand.js";
-import { button, fill, make } from "../../../lib/dom.js";
+import { button } from "../../../lib/ui/action.js";
+import { focus, h } from "../../../lib/ui/draw.js";
+import { Resource } from "../../../lib/ui/resource.js";
 import { languageNames } from "../../../lib/words.js";
 import mailWords from "../../../words/board/mail.js";
-import { editor } from "../../editor.js";
-import { field, FieldErrors, select } from "../../field.js";
+import { Editor } from "../../editor.js";
+import { FieldErrors, fieldErrors } from "../../field.js";
 import { actions, callout, more, pageURL } from "../../parts.js";
-import { foldedCard } from "../../folded.js";
+import { foldedCard, openWhenNeeded } from "../../folded.js";
 import { errorCallout, inOwnWords } from "./notices.js";
 import { drawSample } from "./preview.js";
 
@@ -32,89 +34,75 @@ const messagesOf = values => ({
 	...Object.fromEntries(kinds.map(kind => [kind, { subject: values[`${kind}.subject`], text: values[`${kind}.text`] }])),
 });
 
+const labels = {
+	language: words.language,
+	"invitation.subject": words.invitation.subject,
+	"invitation.text": words.invitation.text,
+	"reminder.subject": words.reminder.subject,
+	"reminder.text": words.reminder.text,
+};
+
+const drawPlaceholders = () => more(words.placeholderList, h("dl", { className: "mail-placeholders" },
+	Object.entries(words.placeholders).map(([name, meaning]) => [h("dt", {}, h("code", {}, `{${name}}`)), h("dd", {}, meaning)])));
+
 /** @param {import("../../router.js").Board} board */
 export function messagesCard(board) {
-	const { api, store } = board, current = () => store.get("MailService/GetMailSetup");
-	const defaults = (/** @type {string} */ language) => current()?.defaults.find(one => one.language === language);
-	const language = select(languageNames);
-	/** @type {Record<string, import("../../field.js").Field>} */
-	const fields = { language: field(words.language, language, words.languageHint) };
+	const { api, store } = board;
+	const source = store.resource("MailService/GetMailSetup");
+	const editor = new Editor(board, { name: "mail-messages", labels, source, read, save, changed: schedulePreview });
+	/** An invalid message is explained beside its field, and the last valid one stays. */
+	const preview = new Resource(loadPreview, { keepPrevious: true });
 	/** @type {Kind} */
 	let shown = "invitation";
-	let previewed = "", timer = 0;
+	/** Whether the address asks for the editor. */
+	let linked = false;
+	let typingTimer = 0;
 
-	const panes = kinds.map(kind => {
-		const subject = field(words[kind].subject, make("input")), text = field(words[kind].text, make("textarea", { rows: 13 }));
-		for (const [name, one] of Object.entries({ subject, text })) {
-			fields[`${kind}.${name}`] = { ...one, focus: () => (choose(kind), one.focus()) };
-		}
-		return make("div", { className: "stack" }, subject.element, text.element);
-	});
-	const switches = kinds.map(kind => button(words[kind].name, () => choose(kind)));
-	const restore = button(words.useDefault, () => {
-		for (const part of ["subject", "text"]) fields[`${shown}.${part}`].setError("");
-		form.edit(valuesOf(shown, defaults(language.value)));
-		fields[`${shown}.subject`].focus();
-	});
-	const sample = make("div"), failure = make("div", { className: "stack", role: "alert" }), sendingNote = callout("info", make("p", {}, words.whileSending));
-	const losses = make("div", { className: "stack", role: "status" });
-	const placeholders = more(words.placeholderList, make("dl", { className: "mail-placeholders" }, ...Object.entries(words.placeholders).flatMap(([name, meaning]) =>
-		[make("dt", {}, make("code", {}, `{${name}}`)), make("dd", {}, meaning)])));
-
-	/** Whether a message on screen is a language's default. @param {Kind} kind @param {MailMessages | undefined} messages */
-	const isDefault = (kind, messages) => Object.entries(valuesOf(kind, messages)).every(([name, value]) => fields[name].get() === value);
-
-	language.addEventListener("input", () => {
-		for (const kind of kinds.filter(kind => current()?.defaults.some(one => isDefault(kind, one)))) {
-			for (const [name, value] of Object.entries(valuesOf(kind, defaults(language.value)))) fields[name].set(value);
-		}
+	const defaults = (/** @type {string} */ language) => source.value?.defaults.find(one => one.language === language);
+	/** Whether the form shows the message of this set. @param {Kind} kind @param {MailMessages | undefined} messages */
+	const shows = (kind, messages) => Object.entries(valuesOf(kind, messages)).every(([name, value]) => editor.values[name] === value);
+	const isDefault = (/** @type {Kind} */ kind) => shows(kind, defaults(editor.values.language));
+	const previewKey = () => ({
+		messages: messagesOf(editor.values),
+		reminder: shown === "reminder",
+		look: [brand.name, brand.logo, brand.logoHasName],
 	});
 
-	const form = editor(board, {
-		name: "mail-messages", fields, saveLabel: words.save, changed: update,
-		layout: [
-			fields.language.element, make("div", { className: "mail-switch", role: "group", ariaLabel: words.which }, ...switches), ...panes,
-			placeholders, actions(restore), losses, sendingNote,
-		],
-		read() {
-			const setup = current(), saved = setup?.messages;
-			if (!saved) return undefined;
-			const [invitation, reminder] = kinds.map(kind => valuesOf(kind, saved[kind] ? saved : defaults(saved.language)));
-			return { version: setup.messagesVersion, values: { language: saved.language, ...invitation, ...reminder } };
-		},
-		save: (values, version) => api.call("MailService/SaveMailMessages", { messages: messagesOf(values), version }).catch(error => Promise.reject(inOwnWords(error))),
-	});
-	const fold = foldedCard(words.title, make("div", { className: "mail-editing" },
-		form.element, make("div", { className: "stack" }, make("h3", {}, words.preview), make("p", { className: "quiet" }, words.previewHint), failure, sample)));
-	fold.element.addEventListener("toggle", update);
-
-	function update() {
-		for (const [i, kind] of kinds.entries()) [panes[i].hidden, switches[i].ariaPressed] = [kind !== shown, String(kind === shown)];
-		restore.hidden = isDefault(shown, defaults(language.value));
-		const lost = kinds.filter(kind => current()?.messages?.[kind] && isDefault(kind, defaults(language.value)));
-		fill(losses, lost, () => lost.map(kind => callout("warning", make("p", {}, words.losesText({ name: words[kind].name })))));
-		const request = { messages: messagesOf(form.values()), reminder: shown === "reminder" }, key = JSON.stringify([request, brand.name, brand.logo, brand.logoHasName]);
-		if (form.element.hidden || !fold.element.open || key === previewed) return;
-		clearTimeout(timer);
-		timer = setTimeout(() => preview(request, key), previewed ? typingMs : 0);
-		previewed = key;
+	function read() {
+		const setup = source.value;
+		const saved = setup?.messages;
+		if (!saved) return undefined;
+		const stored = (/** @type {Kind} */ kind) => valuesOf(kind, saved[kind] ? saved : defaults(saved.language));
+		return { version: setup.messagesVersion, values: { language: saved.language, ...stored("invitation"), ...stored("reminder") } };
 	}
 
-	/** An invalid message is explained beside its field, and the last valid one stays. @param {{ messages: MailMessages, reminder: boolean }} request @param {string} key */
-	async function preview(request, key) {
+	/** @param {Values} values @param {string} version */
+	async function save(values, version) {
 		try {
-			const parts = await api.call("MailService/PreviewMail", request);
-			if (key !== previewed) return;
-			failure.replaceChildren();
-			sample.replaceChildren(...drawSample(parts, request.messages.language));
+			await source.save(() => api.call("MailService/SaveMailMessages", { messages: messagesOf(values), version }), setup => setup);
 		} catch (error) {
-			if (key !== previewed) return;
-			const mistake = inOwnWords(error), texts = mistake instanceof FieldErrors ? Object.entries(mistake.texts) : [];
-			for (const [name, text] of texts) fields[name].setError(text);
-			if (texts.length) placeholders.open = true;
-			else previewed = ""; // the next round of polling tries again
-			failure.replaceChildren(texts.length ? make("p", { className: "error" }, words.previewInvalid) : errorCallout(error));
+			const [name = ""] = Object.keys(fieldErrors(error));
+			choose(kinds.find(kind => name.startsWith(kind)) ?? shown);
+			throw inOwnWords(error);
 		}
+	}
+
+	/** @param {{ messages: MailMessages, reminder: boolean }} key @param {AbortSignal} signal */
+	async function loadPreview({ messages, reminder }, signal) {
+		const sample = await api.call("MailService/PreviewMail", { messages, reminder }, signal).catch(error => Promise.reject(inOwnWords(error)));
+		return { sample, language: messages.language };
+	}
+
+	/** Loads the preview if the message or the event's look has changed, or if the last request failed for another reason than the message. */
+	function updatePreview() {
+		if (!document.querySelector("[open] #mail-messages")) return;
+		if (!preview.hasKey(previewKey())) void preview.open(previewKey());
+		else if (preview.error && !(preview.error instanceof FieldErrors)) void preview.poll();
+	}
+
+	function schedulePreview() {
+		clearTimeout(typingTimer);
+		typingTimer = setTimeout(updatePreview, typingMs);
 	}
 
 	/** @param {Kind} kind */
@@ -122,27 +110,76 @@ export function messagesCard(board) {
 		const query = Object.fromEntries(new URLSearchParams(location.hash.replace(/^[^?]*/, "")));
 		if (kind !== shown && location.hash.startsWith("#mail")) history.replaceState(null, "", pageURL("mail", { ...query, message: kind }));
 		shown = kind;
-		update();
+		updatePreview();
 	}
 
+	/** A message that has a default text follows the language. @param {string} language */
+	function setLanguage(language) {
+		const unedited = kinds.filter(kind => source.value?.defaults.some(messages => shows(kind, messages)));
+		editor.edit(Object.assign({ language }, ...unedited.map(kind => valuesOf(kind, defaults(language)))));
+	}
+
+	/** @param {Kind} kind */
+	function useDefault(kind) {
+		editor.edit(valuesOf(kind, defaults(editor.values.language)));
+		focus("#mail-messages input");
+	}
+
+	/** @param {string} name @param {{ rows?: number }} [options] */
+	function drawText(name, options) {
+		const mistakes = preview.error instanceof FieldErrors && preview.hasKey(previewKey()) ? preview.error.texts : {};
+		return editor.field(name, { error: editor.errors[name] ?? mistakes[name], ...options });
+	}
+
+	/** @param {Kind} kind */
+	const drawSwitch = kind => button(words[kind].name, { ariaPressed: String(kind === shown), run: () => choose(kind) });
+
+	/** @param {Kind} kind */
+	const drawPane = kind => h("div", { className: "stack", hidden: kind !== shown },
+		drawText(`${kind}.subject`),
+		drawText(`${kind}.text`, { rows: 13 }));
+
+	/** @param {Kind} kind */
+	const drawRestore = kind => !isDefault(kind) && button(words.useDefault, { subject: kind, run: () => useDefault(kind) });
+
+	/** @param {Kind} kind */
+	const drawLoss = kind => source.value?.messages?.[kind] && isDefault(kind) &&
+		callout("warning", h("p", {}, words.losesText({ name: words[kind].name })));
+
+	function drawFields() {
+		const mailing = store.get("MailService/GetMailing");
+		return [
+			editor.field("language", { options: languageNames, hint: words.languageHint, oninput: event => setLanguage(event.target.value) }),
+			h("div", { className: "mail-switch", role: "group", ariaLabel: words.which }, kinds.map(drawSwitch)),
+			kinds.map(drawPane),
+			openWhenNeeded({ details: drawPlaceholders(), needed: preview.error instanceof FieldErrors }),
+			actions(drawRestore(shown)),
+			h("div", { className: "stack", role: "status" }, kinds.map(drawLoss)),
+			mailing?.state === "MAILING_STATE_RUNNING" && !mailing.announcement && callout("info", h("p", {}, words.whileSending)),
+		];
+	}
+
+	const drawPreview = () => h("div", { className: "stack" },
+		h("h3", {}, words.preview),
+		h("p", { className: "quiet" }, words.previewHint),
+		h("div", { className: "stack", role: "alert" },
+			preview.error instanceof FieldErrors ? h("p", { className: "error" }, words.previewInvalid) : errorCallout(preview.error)),
+		h("div", {}, preview.value && drawSample(preview.value.sample, preview.value.language)));
+
 	return {
-		element: fold.element,
-		/** Opens the editor while invitations wait to be sent. */
-		suggest: fold.openIf,
-		isEdited: form.isEdited,
+		isEdited: () => editor.isEdited,
+		tick: schedulePreview,
+		/** @param {{ suggested: boolean }} options `suggested` opens the editor while invitations wait to be sent */
+		draw: ({ suggested }) => foldedCard({
+			title: words.title,
+			content: h("div", { className: "mail-editing" }, editor.draw(drawFields, { saveLabel: words.save }), drawPreview()),
+			needed: suggested || linked || editor.isEdited,
+			ontoggle: updatePreview,
+		}),
 		/** @param {URLSearchParams} query */
 		open(query) {
 			shown = kinds.find(kind => kind === query.get("message")) ?? (query.has("remind") ? "reminder" : "invitation");
-			fold.reset();
-			fold.element.open = query.has("message") || query.has("remind") || form.isEdited();
-			update();
-		},
-		render() {
-			const mailing = store.get("MailService/GetMailing"), loading = form.element.hidden;
-			sendingNote.hidden = mailing?.state !== "MAILING_STATE_RUNNING" || !!mailing.announcement;
-			form.render();
-			if (loading && form.isEdited()) fold.element.open = true; // a stored draft
-			update();
+			linked = query.has("message") || query.has("remind");
 		},
 	};
 }

@@ -1,7 +1,7 @@
 /** Words the gateway's notices about mail in the reader's language. */
 
 import { Refused } from "../../../lib/api.js";
-import { make } from "../../../lib/dom.js";
+import { h, withProps } from "../../../lib/ui/draw.js";
 import words from "../../../words/board/mail.js";
 import { describeError } from "../../errors.js";
 import { FieldErrors } from "../../field.js";
@@ -32,21 +32,27 @@ export const noticeText = notice => parts(notice).lead;
 /** @param {"info" | "warning" | "error"} tone @param {Pick<Notice, "code" | "text" | "count">} notice @param {...import("../../parts.js").Child} more */
 export function mailCallout(tone, notice, ...more) {
 	const { lead, detail } = parts(notice);
-	return callout(tone, make("p", {}, lead), ...more, !!detail && technical(detail));
+	return callout(tone, h("p", {}, lead), more, detail && technical(detail));
 }
 
-/** Explains a failed call. STALE without a notice means that another mailing has started. @param {unknown} error */
+/** @param {"info" | "warning"} tone @param {Notice[]} list */
+export const mailCallouts = (tone, list) => list.map(notice => withProps(mailCallout(tone, notice), { key: notice.code }));
+
+/** Explains a failed call, if there is one. STALE without a notice means that another mailing has started. @param {unknown} error */
 export function errorCallout(error) {
-	if (!(error instanceof Refused) || error.passes) return callout("error", make("p", {}, describeError(error)));
-	if (error.reason === "STALE" && !error.metadata.notice) return callout("error", make("p", {}, words.sending.otherRunning));
+	if (!error) return undefined;
+	if (!(error instanceof Refused) || error.passes) return callout("error", h("p", {}, describeError(error)));
+	if (error.reason === "STALE" && !error.metadata.notice) return callout("error", h("p", {}, words.sending.otherRunning));
 	return mailCallout("error", { code: error.metadata.notice, text: error.message, count: 0 });
 }
 
 /** Translates the gateway's refusal of a field's value. It returns any other error unchanged. @param {unknown} error */
 export function inOwnWords(error) {
 	if (!(error instanceof Refused) || !error.metadata.field) return error;
-	const { field, notice, found } = error.metadata, text = invalid[notice] ?? failures[notice];
-	return text ? new FieldErrors({ [field]: typeof text === "string" ? text : text({ found }) }) : error;
+	const { field, notice, found } = error.metadata;
+	const text = invalid[notice] ?? failures[notice];
+	if (!text) return error;
+	return new FieldErrors({ [field]: typeof text === "string" ? text : text({ found }) });
 }
 
 /** Returns the name of the field that may resolve a failure, if one does. @param {Notice} notice */

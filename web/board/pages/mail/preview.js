@@ -1,8 +1,8 @@
 /** Draws a sample like internal/organiser/letter/letter.html or personal.html. The content security policy forbids showing that HTML itself. */
 
 import { brand, logoOnly } from "../../../lib/brand.js";
-import { make } from "../../../lib/dom.js";
-import { qrCode } from "../../../lib/qr.js";
+import { h, withProps } from "../../../lib/ui/draw.js";
+import { qrImage } from "../../../lib/ui/qr.js";
 import { languages } from "../../../lib/words.js";
 import mailWords from "../../../words/board/mail.js";
 
@@ -11,31 +11,31 @@ import mailWords from "../../../words/board/mail.js";
 const words = mailWords.messages;
 
 /** @param {import("../../../lib/messages.js").MailParagraph} paragraph */
-const paragraph = ({ spans }) => make("p", {}, ...spans.map(({ text, isLink }) => isLink ? make("u", {}, text) : text));
+const paragraph = ({ spans }) => h("p", {}, spans.map(({ text, isLink }) => isLink ? h("u", {}, text) : text));
 
-/** @param {MailPreview} sample @param {string} lang the sample's language @param {...Node} content */
+/** @param {MailPreview} sample @param {string} lang the sample's language @param {...import("../../parts.js").Child} content */
 const frame = (sample, lang, ...content) => [
-	make("p", { className: "mail-subject", lang, dir: languages[lang]?.direction ?? "auto" }, sample.subject),
-	make("div", { className: "mail-letter", lang, dir: languages[lang]?.direction ?? "auto" },
-		!!brand.logo && make("img", { src: brand.logo, alt: logoOnly() ? sample.event : "" }),
-		!logoOnly() && make("p", { className: "mail-event", dir: "auto" }, sample.event),
-		...content),
+	h("p", { className: "mail-subject", lang, dir: languages[lang]?.direction ?? "auto" }, sample.subject),
+	h("div", { className: "mail-letter", lang, dir: languages[lang]?.direction ?? "auto" },
+		!!brand.logo && h("img", { src: brand.logo, alt: logoOnly() ? sample.event : "" }),
+		!logoOnly() && h("p", { className: "mail-event", dir: "auto" }, sample.event),
+		content),
 ];
 
 /** @param {MailPreview} sample @param {string} lang */
 export const drawSample = (sample, lang) => frame(sample, lang,
-	...sample.before.map(paragraph),
-	make("div", { className: "mail-ticket" },
-		make("div", {},
-			make("strong", {}, sample.name), ...sample.details.map(line => make("small", {}, line)),
-			make("span", { className: "mail-join" }, sample.button),
-			make("small", {}, sample.scan), qrCode(sample.link, words.sampleQR),
-			make("small", {}, sample.type), make("span", {}, sample.address), make("code", {}, sample.code)),
-		make("p", {}, make("b", {}, sample.warningTitle), " ", sample.warning)),
-	...sample.after.map(paragraph));
+	sample.before.map(paragraph),
+	h("div", { className: "mail-ticket" },
+		h("div", {},
+			h("strong", {}, sample.name), sample.details.map(line => h("small", {}, line)),
+			h("span", { className: "mail-join" }, sample.button),
+			h("small", {}, sample.scan), qrImage({ text: sample.link, label: words.sampleQR }),
+			h("small", {}, sample.type), h("span", {}, sample.address), h("code", {}, sample.code)),
+		h("p", {}, h("b", {}, sample.warningTitle), " ", sample.warning)),
+	sample.after.map(paragraph));
 
 /** @param {MailPreview} sample @param {string} lang */
 export const drawAnnouncement = (sample, lang) => frame(sample, lang,
-	...sample.before.map(one => Object.assign(paragraph(one), { dir: "auto" })),
-	make("div", { className: "mail-join" }, sample.button),
-	...sample.after.map(one => Object.assign(paragraph(one), { className: "mail-footer" })));
+	sample.before.map(one => withProps(paragraph(one), { dir: "auto" })),
+	h("div", { className: "mail-join" }, sample.button),
+	sample.after.map(one => withProps(paragraph(one), { className: "mail-footer" })));

@@ -1,21 +1,35 @@
 /** The mail server's settings, and the test message. */
 
-import { sleep } from "../../../lib/api.js";
-import { button, confirmDanger, fill, make } from "../../../lib/dom.js";
+import { Action, button, form, submitButton } from "../../../lib/ui/action.js";
+import { confirmDanger } from "../../../lib/ui/dialog.js";
+import { focus, focusIfLost, h } from "../../../lib/ui/draw.js";
+import { bind } from "../../../lib/ui/edits.js";
+import { Resource } from "../../../lib/ui/resource.js";
 import words from "../../../words/board/mail.js";
-import { editor } from "../../editor.js";
-import { field, FieldErrors, parseCount, showFieldErrors } from "../../field.js";
-import { actions, announce, callout, linkButton, more, pageURL, progress, technical } from "../../parts.js";
+import { Editor } from "../../editor.js";
+import { field, FieldErrors, fieldErrors, parseCount, revealInvalid } from "../../field.js";
+import { actions, announce, callout, find, linkButton, more, pageURL, progress, technical } from "../../parts.js";
 import { foldedCard } from "../../folded.js";
-import { errorCallout, fieldAtFault, inOwnWords, mailCallout, noticeText } from "./notices.js";
+import { errorCallout, fieldAtFault, inOwnWords, mailCallout, mailCallouts, noticeText } from "./notices.js";
 
-/** @typedef {import("../../../lib/messages.js").MailSetup} MailSetup */
+/** @import { MailSetup, Notice } from "../../../lib/messages.js" */
 
 const own = words.server;
 const maxRate = 1_000_000;
+const cardID = "mail-settings";
+/** The properties of a field for text that is not prose. */
+const verbatim = /** @type {const} */ ({ autocomplete: "off", autocapitalize: "none", spellcheck: false });
+const labels = {
+	address: own.address,
+	user: own.user,
+	password: own.password,
+	sender: own.sender,
+	reply_to: own.replyTo,
+	rate: own.rate,
+	passwordVersion: own.password, // it has no control, and lets the editor report that someone else has changed the password
+};
 
-/** @param {Partial<HTMLInputElement>} [properties] */
-const input = properties => make("input", { autocomplete: "off", autocapitalize: "none", spellcheck: false, ...properties });
+const fieldID = (/** @type {string} */ name) => `mail-server-${name}`;
 
 /** @param {string} text @returns {number} 0 for the default */
 function parseRate(text) {
@@ -24,130 +38,160 @@ function parseRate(text) {
 	return rate;
 }
 
-/** A field without a control. It lets the editor report that someone else has changed the password. @returns {import("../../field.js").Field} */
-function passwordVersion() {
-	let version = 0;
-	return { element: make("span"), label: own.password, get: () => version, set: value => void (version = value), setError() {}, focus() {} };
-}
-
 /** @param {import("../../router.js").Board} board */
 export function serverCard(board) {
-	const { api, store, may } = board, current = () => store.get("MailService/GetMailSetup");
-	const password = input({ type: "password", autocomplete: "new-password" }), sender = input();
-	const fields = {
-		address: field(own.address, input({ inputMode: "url" }), own.addressHint),
-		user: field(own.user, input(), own.userHint),
-		password: field(own.password, password, own.passwordHint),
-		sender: field(own.sender, sender, own.senderHint),
-		reply_to: field(own.replyTo, input({ inputMode: "email" }), own.replyToHint),
-		rate: field(own.rate, input({ inputMode: "numeric" }), own.rateHint),
-	};
-	const row = (/** @type {(keyof typeof fields)[]} */ ...names) => make("div", { className: "field-row" }, ...names.map(name => fields[name].element));
-	const to = field(own.to, input({ inputMode: "email", autocomplete: "email" }), own.toHint);
-	const source = make("div", { className: "stack" }), result = make("div", { className: "stack", role: "status" }), working = progress();
-	/** The latest attempt to save. @type {Promise<unknown>} */
-	let saving = Promise.resolve();
+	const { api, store, may } = board;
+	const source = store.resource("MailService/GetMailSetup");
+	const editor = new Editor(board, { name: "mail-server", labels, secrets: ["password"], source, read, save });
+	/** The result of the test message, by its recipient. Each load sends a message, so it must never be polled. */
+	const result = new Resource((/** @type {string} */ to) => api.call("MailService/SendTestMail", { to }));
+	const testing = new Action();
+	let recipient = { text: "", error: "" };
+	/** The guests that the address names, as JSON. */
+	let selection = "";
+
+	const isFinished = () => source.value?.announcementProblem?.code === "event_finished";
+	const isLocked = () => isFinished() || !may("support");
+
+	function read() {
+		if (!source.value?.server) return undefined;
+		const { server: { address, user, sender, replyTo, rate }, serverVersion, passwordVersion } = source.value;
+		const values = { address, user, password: "", sender, reply_to: replyTo, rate: String(rate), passwordVersion };
+		return { version: String(serverVersion), values };
+	}
+
+	/** @param {import("../../../lib/messages.js").Methods["MailService/SaveMailServer"]["request"]} request */
+	function write(request) {
+		result.clear();
+		testing.dismiss();
+		return source.save(() => api.call("MailService/SaveMailServer", request), setup => setup);
+	}
 
 	/** @param {import("../../editor.js").Values} values @param {string} version */
 	async function save(values, version) {
 		const server = { address: values.address, user: values.user, sender: values.sender, replyTo: values.reply_to, rate: parseRate(values.rate) };
-		result.replaceChildren();
-		await api.call("MailService/SaveMailServer", { server, password: values.password, version: Number(version) }).catch(error => Promise.reject(inOwnWords(error)));
+		await write({ server, password: values.password, version: Number(version) }).catch(error => Promise.reject(inOwnWords(error)));
 	}
 
-	const form = editor(board, {
-		name: "mail-server", fields: { ...fields, passwordVersion: passwordVersion() }, saveLabel: own.save,
-		layout: [row("address", "user", "password"), row("sender", "reply_to", "rate")],
-		read() {
-			const setup = current();
-			if (!setup?.server) return undefined;
-			const { address, user, sender, replyTo, rate } = setup.server, { passwordVersion } = setup;
-			return { version: String(setup.serverVersion), values: { address, user, password: "", sender, reply_to: replyTo, rate: String(rate), passwordVersion } };
-		},
-		save: (values, version) => saving = save(values, version),
-		changed(values) {
-			sender.placeholder = values.user.includes("@") ? values.user : "";
-			password.placeholder = values.passwordVersion && values.address === current()?.server?.address ? own.passwordSaved : "";
-		},
-	});
-	const controls = make("fieldset", { ariaLabel: own.title }, form.element);
+	/** @param {MailSetup} setup */
+	async function removeServer({ hasFlags, serverVersion }) {
+		const n = store.get("AttendeeMailService/GetAttendeeMail")?.contactsChosen;
+		const lines = [own.removeEffect, hasFlags ? own.removeToFlags : own.removeToNone, ...n && !hasFlags ? [own.removeContacts({ n })] : []];
+		if (!await confirmDanger({ title: own.removeTitle, lines, confirm: own.remove, cancel: words.cancel })) return;
+		await write({ version: serverVersion });
+		focusIfLost(`#${fieldID("address")}`);
+		announce(own.removed);
+	}
 
-	async function test() {
-		while (form.element.querySelector('[aria-disabled="true"]')) await sleep(50); // the form is being saved
-		if (form.isEdited() && !controls.disabled) {
-			form.element.requestSubmit();
-			if (!await saving.then(() => true, () => false)) return; // the form explains why
-		}
-		const all = { ...fields, to }, address = to.get().trim();
-		result.replaceChildren();
-		working.show(own.testing);
+	/** The field that may resolve a problem, if this organiser can change it. @param {Notice} problem */
+	function fieldToCorrect(problem) {
+		const name = fieldAtFault(problem);
+		return name === "to" || !isLocked() ? name : undefined;
+	}
+
+	/** @param {Record<string, string>} errors by the name of the field */
+	function setErrors({ to = "", ...settings }) {
+		recipient.error = to;
+		editor.errors = settings;
+	}
+
+	/** @param {string} to */
+	async function sendTest(to) {
+		result.clear();
+		if (!to) throw new FieldErrors({ to: own.noTo });
+		const { problem } = await result.open(to) ?? {};
+		if (result.error) throw result.error;
+		const name = problem && fieldToCorrect(problem);
+		if (name) throw new FieldErrors({ [name]: noticeText(problem) });
+	}
+
+	/** @param {string} to */
+	async function saveAndTest(to) {
+		if (!isLocked() && !await editor.saveEdits()) return; // the form explains why
+		setErrors({});
 		try {
-			showFieldErrors(all, undefined);
-			if (!address) throw new FieldErrors({ to: own.noTo });
-			const { problem, notices } = await api.call("MailService/SendTestMail", { to: address }), name = problem && fieldAtFault(problem);
-			if (problem && name && (name === "to" || !controls.disabled)) {
-				result.replaceChildren(technical(problem.text));
-				throw new FieldErrors({ [name]: noticeText(problem) });
-			}
-			result.replaceChildren(problem ? mailCallout("error", problem) : callout("info", make("p", {}, own.tested({ to: address }))),
-				...notices.filter(notice => notice.code !== current()?.problem?.code).map(notice => mailCallout("warning", notice)));
+			await sendTest(to);
 		} catch (error) {
-			if (!showFieldErrors(all, inOwnWords(error))) result.replaceChildren(errorCallout(error));
-		} finally {
-			working.show("");
+			setErrors(fieldErrors(inOwnWords(error)));
+			if (!revealInvalid(cardID) && !(error instanceof FieldErrors)) throw error;
 		}
 	}
 
 	/** @param {MailSetup} setup */
-	async function reset({ hasFlags, serverVersion }) {
-		const n = store.get("AttendeeMailService/GetAttendeeMail")?.contactsChosen;
-		const effects = hasFlags ? [own.removeToFlags] : [own.removeToNone, ...n ? [own.removeContacts({ n })] : []];
-		if (!await confirmDanger(own.removeTitle, [own.removeEffect, ...effects], own.remove, words.cancel)) return;
-		await api.call("MailService/SaveMailServer", { version: serverVersion }).finally(() => store.refresh());
-		fields.address.focus();
-		announce(own.removed);
+	function drawNotes({ serverSaved, hasFlags, server, announcementProblem: problem }) {
+		return h("div", { className: "stack" },
+			h("p", { className: "quiet" }, own.intro),
+			hasFlags && server?.address && callout("info", h("p", {}, serverSaved ? own.overrides : own.fromFlags)),
+			!may("support") && !isFinished() && callout("info", h("p", {}, own.needsSupport)),
+			problem && problem.code !== "mail_not_configured" && !server?.address && !isFinished() && mailCallout("warning", problem));
 	}
 
-	const send = button(own.test, test), remove = button(own.remove, () => reset(/** @type {MailSetup} */ (current())));
-	const testForm = make("form", { className: "stack mail-test", noValidate: true }, to.element, actions(send), working.element, result);
-	testForm.addEventListener("submit", event => {
-		event.preventDefault();
-		send.click();
-	});
-	const removal = actions(remove), print = linkButton(words.sending.print, pageURL("print")), otherWays = actions(make("span", {}, words.sending.withoutServer), print);
-	const fold = foldedCard(own.title, source, controls, more(own.helpTitle, make("p", {}, own.help), make("p", {}, own.helpLimits)), removal, testForm, otherWays);
+	/** @param {string} name @param {Partial<import("../../field.js").Options>} options */
+	const drawField = (name, options) => editor.field(name, { id: fieldID(name), ...verbatim, ...options });
 
-	/** @param {MailSetup | undefined} setup */
-	function render(setup) {
-		if (!setup) return;
-		const { serverSaved, hasFlags, server, problem, announcementProblem } = setup, finished = announcementProblem?.code === "event_finished";
-		[controls.disabled, testForm.hidden, removal.hidden] = [finished || !may("support"), finished, !serverSaved || !may("support")];
-		otherWays.hidden = !!server?.address || problem?.code === "event_closed";
-		const lines = [
-			hasFlags && server?.address ? serverSaved ? own.overrides : own.fromFlags : "",
-			may("support") || finished ? "" : own.needsSupport,
-		].filter(Boolean);
-		const trouble = !server?.address && !finished && announcementProblem?.code !== "mail_not_configured" && announcementProblem;
-		fill(source, [lines, trouble], () => [
-			make("p", { className: "quiet" }, own.intro), ...lines.map(line => callout("info", make("p", {}, line))), ...trouble ? [mailCallout("warning", trouble)] : [],
-		]);
-		form.render();
-		fold.openIf(!finished && (!server?.address || form.isEdited() || announcementProblem?.code === "mail_saver_revoked"));
+	function drawFields() {
+		const { address, user, passwordVersion } = editor.values;
+		const passwordNote = passwordVersion && address === source.value?.server?.address ? own.passwordSaved : "";
+		return [
+			h("div", { className: "field-row" },
+				drawField("address", { hint: own.addressHint, inputMode: "url" }),
+				drawField("user", { hint: own.userHint }),
+				drawField("password", { hint: own.passwordHint, type: "password", autocomplete: "new-password", placeholder: passwordNote })),
+			h("div", { className: "field-row" },
+				drawField("sender", { hint: own.senderHint, placeholder: user.includes("@") ? user : "" }),
+				drawField("reply_to", { hint: own.replyToHint, inputMode: "email" }),
+				drawField("rate", { hint: own.rateHint, inputMode: "numeric" })),
+		];
 	}
+
+	function drawResult() {
+		if (!result.value) return errorCallout(testing.error);
+		const { problem, notices } = result.value;
+		if (problem && fieldToCorrect(problem)) return technical(problem.text);
+		return [
+			problem ? mailCallout("error", problem) : callout("info", h("p", {}, own.tested({ to: result.key ?? "" }))),
+			mailCallouts("warning", notices.filter(({ code }) => code !== source.value?.problem?.code)),
+		];
+	}
+
+	const drawTest = () => form({ className: "stack mail-test", noValidate: true, action: testing, run: () => saveAndTest(recipient.text.trim()) },
+		field({
+			...verbatim, id: fieldID("to"), label: own.to, hint: own.toHint, error: recipient.error, inputMode: "email", autocomplete: "email",
+			...bind(recipient.text, text => recipient = { text, error: "" }),
+		}),
+		actions(submitButton(own.test, { action: testing, className: "" })),
+		progress(result.loading ? own.testing : ""),
+		h("div", { className: "stack", role: "status" }, drawResult()));
+
+	/** @param {MailSetup} setup */
+	const drawContent = setup => [
+		drawNotes(setup),
+		h("fieldset", { ariaLabel: own.title, disabled: isLocked() }, editor.draw(drawFields, { saveLabel: own.save })),
+		more(own.helpTitle, h("p", {}, own.help), h("p", {}, own.helpLimits)),
+		setup.serverSaved && may("support") && actions(button(own.remove, { run: () => removeServer(setup) })),
+		!isFinished() && drawTest(),
+		!setup.server?.address && setup.problem?.code !== "event_closed" &&
+			actions(h("span", {}, words.sending.withoutServer), linkButton(words.sending.print, pageURL("print", { selection }))),
+	];
 
 	return {
-		element: fold.element, render,
+		/** @param {MailSetup} setup */
+		draw: setup => foldedCard({
+			id: cardID,
+			title: own.title,
+			content: drawContent(setup),
+			needed: !isFinished() && (!setup.server?.address || editor.isEdited || setup.announcementProblem?.code === "mail_saver_revoked"),
+		}),
 		/** @param {URLSearchParams} query */
 		open(query) {
-			print.href = pageURL("print", { selection: query.get("selection") ?? "" });
-			fold.reset();
-			render(current());
+			selection = query.get("selection") ?? "";
 		},
-		/** Moves to the field that may resolve a problem. @param {import("./notices.js").Notice} problem */
+		/** Moves to the field that may resolve a problem. @param {Notice} problem */
 		focus(problem) {
 			const name = problem.code === "mail_quota" ? "rate" : fieldAtFault(problem);
-			fold.element.open = true;
-			(controls.disabled ? to : fields[name && name !== "to" ? name : "address"]).focus();
+			const setting = name && name !== "to" ? name : "address";
+			/** @type {HTMLDetailsElement} */ (find(`#${cardID}`)).open = true;
+			focus(`#${fieldID(isLocked() ? "to" : setting)}`);
 		},
 	};
 }

@@ -1,7 +1,7 @@
 /** The problems on the Overview page, each with a link to its remedy or a request for the volunteer. */
 
-import { make } from "../../../lib/dom.js";
 import { format } from "../../../lib/message.js";
+import { h } from "../../../lib/ui/draw.js";
 import words from "../../../words/board/overview.js";
 import { pageURL } from "../../parts.js";
 
@@ -22,9 +22,9 @@ const places = {
 export const attention = items => items.filter(({ code }) => code in words.attention).map(({ code, count }) => {
 	const [problem, remedy] = words.attention[/** @type {keyof typeof words.attention} */ (code)];
 	const text = format(problem, { n: count }), place = places[code];
-	return place ? { id: code, text, link: [remedy, place] } : { id: code, text, hint: words.askVolunteer, request: words.request({ request: remedy }) };
+	return place ? { id: code, text, link: { label: remedy, href: place } } : { id: code, text, hint: words.askVolunteer, request: words.request({ request: remedy }) };
 });
 
 /** Describes a problem for the volunteer, with its flags and commands marked. @param {Problem} problem */
-export const describeRequest = ({ text, request = "" }) => make("p", {}, make("strong", {}, text), make("br"),
-	...request.split(/(--[a-z-]+|pinfold [a-z]+)/).map((part, i) => i % 2 ? make("code", {}, part) : part));
+export const describeRequest = ({ text, request = "" }) => h("p", {}, h("strong", {}, text), h("br"),
+	...request.split(/(--[a-z-]+|pinfold [a-z]+)/).map((part, i) => i % 2 ? h("code", {}, part) : part));

@@ -75,21 +75,27 @@ function after(o, life, now) {
 	];
 }
 
+/** An event that is open still gets the set-up's steps until two people have met. @param {Overview} o @param {Lifecycle} life */
+function stageOf(o, life) {
+	if (life.stage === "STAGE_NOT_OPEN") return { title: words.before, list: before };
+	if (!isJoinable(life)) return { title: words.after, list: after };
+	return o.met === 0 ? { title: words.getReady, list: before } : { title: words.during, list: during };
+}
+
 /**
- * An event that is open still gets the set-up's steps until two people have met.
  * @param {Overview} o @param {Lifecycle} life @param {number} now @param {import("../../board.js").May} may
  * @returns {{ title: string, steps: import("./lines.js").Line[] }}
  */
 export function checklist(o, life, now, may) {
-	const [title, list] = life.stage === "STAGE_NOT_OPEN" ? [words.before, before] : !isJoinable(life) ? [words.after, after]
-		: o.met === 0 ? [words.getReady, before] : [words.during, during];
-	const steps = list(o, life, now).filter(({ id }) => id !== "audit" || may("audit")), open = steps.filter(({ done }) => !done);
+	const { title, list } = stageOf(o, life);
+	const steps = list(o, life, now).filter(({ id }) => id !== "audit" || may("audit"));
+	const open = steps.filter(({ done }) => !done);
 	const next = open.find(({ need }) => !need) ?? open.find(({ need }) => need === "optional");
 	return {
 		title,
 		steps: steps.map(step => {
 			const { id, done, href } = step, [text, action] = words.steps[id], state = done ? "done" : step === next ? "next" : "todo";
-			return { id, state, stateLabel: words.states[state], text: step.text ?? text, ...!done && { hint: step.hint, link: [action, href] } };
+			return { id, state, stateLabel: words.states[state], text: step.text ?? text, ...!done && { hint: step.hint, link: { label: action, href } } };
 		}),
 	};
 }

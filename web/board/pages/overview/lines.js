@@ -1,48 +1,27 @@
-/** A list whose rows have a mark, a text and a link. Rows are updated in place, so that a changing count does not move the focus. */
+/** A list whose rows have a mark, a text and a link. */
 
-import { arrange, fill, make } from "../../../lib/dom.js";
+import { h } from "../../../lib/ui/draw.js";
 
 /**
  * @typedef {object} Line
  * @property {string} id
  * @property {string} text
  * @property {string} [hint]
- * @property {[label: string, href: string]} [link]
+ * @property {{ label: string, href: string }} [link]
  * @property {"done" | "next" | "todo"} [state] of a step
  * @property {string} [stateLabel] the state for a screen reader
  */
 
-function row() {
-	const text = make("div"), link = make("a"), element = make("li", {}, text, link);
-	return {
-		element,
-		/** @param {Line} line */
-		show(line) {
-			const { state, stateLabel, hint, link: [label, href] = ["", ""] } = line;
-			[element.className, element.ariaCurrent] = [state ? `step-${state}` : "", state === "next" ? "step" : null];
-			fill(text, line, () => [
-				...state ? [make("i", { role: "img", ariaLabel: stateLabel })] : [],
-				make("p", {}, line.text, hint && make("small", {}, hint)),
-			]);
-			fill(link, label, () => [new Text(label)]);
-			Object.assign(link, { href, hidden: !label, className: state === "next" ? "button act" : "button", target: href.startsWith("/") ? "_blank" : "" });
-		},
-	};
+/** @param {Line} line */
+function row({ id, text, hint, link, state, stateLabel }) {
+	const isNext = state === "next";
+	const target = link?.href.startsWith("/") ? "_blank" : undefined;
+	return h("li", { key: id, className: state && `step-${state}`, ariaCurrent: isNext ? "step" : undefined },
+		h("div", {},
+			state && h("i", { role: "img", ariaLabel: stateLabel }),
+			h("p", {}, text, hint && h("small", {}, hint))),
+		link?.label && h("a", { href: link.href, target, className: isNext ? "button act" : "button" }, link.label));
 }
 
-/** @param {"ol" | "ul"} tag */
-export function lines(tag) {
-	const element = make(tag, { className: "lines" });
-	/** @type {Map<string, ReturnType<typeof row>>} */
-	const rows = new Map();
-	return {
-		element,
-		/** @param {Line[]} wanted */
-		show: wanted => arrange(element, wanted.map(line => {
-			const one = rows.get(line.id) ?? row();
-			rows.set(line.id, one);
-			one.show(line);
-			return [line.id, () => one.element];
-		})),
-	};
-}
+/** @param {"ol" | "ul"} tag @param {Line[]} items */
+export const lines = (tag, items) => h(tag, { className: "lines" }, items.map(row));

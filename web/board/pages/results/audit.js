@@ -1,50 +1,70 @@
 /** The card that starts an audit on the server and explains its verdict. */
 
-import { button, fill, make } from "../../../lib/dom.js";
+import { button } from "../../../lib/ui/action.js";
+import { h, withProps } from "../../../lib/ui/draw.js";
 import resultsWords from "../../../words/board/results.js";
-import { formatTime, zoneVersion } from "../../dates.js";
+import { formatTime } from "../../dates.js";
 import { actions, callout, card, count, more, progress, technical } from "../../parts.js";
 
-const words = resultsWords.audit;
-const source = "ResultService/GetAudit";
+/** @import { Audit, AuditFinding } from "../../../lib/messages.js" */
+/** @typedef {NonNullable<Audit["result"]>} Result */
 
-/** @param {import("../../../lib/messages.js").AuditFinding} finding */
+const words = resultsWords.audit;
+const tones = { clean: "info", suspect: "warning", broken: "error" };
+
+/** @param {AuditFinding} finding */
 const describeFinding = ({ seq, kind, expected, found }) => `Record ${seq}, ${kind}: expected ${expected}. Found ${found}.`;
 
-/** @param {import("../../../lib/messages.js").Audit} audit @returns {Node[]} */
-function outcome({ state, result, failure, startedMs }) {
-	if (state === "AUDIT_STATE_INTERRUPTED") return [callout("warning", make("p", {}, words.interrupted))];
-	if (state === "AUDIT_STATE_FAILED") return [callout("error", make("p", {}, words.failed), technical(failure))];
-	if (!result) return [];
-	const { facts, friendships, medals, rulesAdopted, findings, findingCount } = result;
-	const verdict = result.verdict === "clean" || result.verdict === "suspect" ? result.verdict : "broken", [title, meaning] = words.verdicts[verdict];
-	const box = callout(verdict === "broken" ? "error" : verdict === "suspect" ? "warning" : "info", make("h3", {}, title), make("p", {}, meaning),
-		...Object.entries(words.kinds).map(([kind, text]) => findings.some(one => one.kind === kind) && make("p", {}, text)),
-		make("p", { className: "quiet" }, words.upTo({ time: formatTime(startedMs, "long") })));
-	box.classList.add(`verdict-${verdict}`);
-	const figures = [[words.records, count(facts)], [words.friendships, count(friendships)], [words.medals, count(medals)],
-		[words.ruleChanges, count(Math.max(0, Number(rulesAdopted) - 1))]];
-	const details = technical(words.findings({ shown: findings.length, all: Number(findingCount) }), ...findings.map(describeFinding));
-	return [box, make("dl", { className: "details" }, ...figures.flatMap(([label, value]) => [make("dt", {}, label), make("dd", {}, value)])), ...findings.length ? [details] : []];
+/** @param {Result} result @param {string} startedMs */
+function drawVerdict(result, startedMs) {
+	const verdict = result.verdict === "clean" || result.verdict === "suspect" ? result.verdict : "broken";
+	const [title, meaning] = words.verdicts[verdict];
+	return h("div", { className: `callout callout-${tones[verdict]} verdict-${verdict}` },
+		h("h3", {}, title),
+		h("p", {}, meaning),
+		Object.entries(words.kinds).map(([kind, text]) => result.findings.some(one => one.kind === kind) && h("p", {}, text)),
+		h("p", { className: "quiet" }, words.upTo({ time: formatTime(startedMs, "long") })));
+}
+
+/** @param {string} label @param {number | string} n */
+const drawFigure = (label, n) => [h("dt", {}, label), h("dd", {}, count(n))];
+
+/** @param {Result} result */
+const drawFigures = ({ facts, friendships, medals, rulesAdopted }) => h("dl", { className: "details" },
+	drawFigure(words.records, facts),
+	drawFigure(words.friendships, friendships),
+	drawFigure(words.medals, medals),
+	drawFigure(words.ruleChanges, Math.max(0, Number(rulesAdopted) - 1)));
+
+/** @param {Result} result */
+function drawFindings({ findings, findingCount }) {
+	return findings.length > 0 && technical(words.findings({ shown: findings.length, all: Number(findingCount) }), ...findings.map(describeFinding));
+}
+
+/** @param {Audit} audit */
+function drawOutcome({ state, result, failure, startedMs }) {
+	if (state === "AUDIT_STATE_INTERRUPTED") return callout("warning", h("p", {}, words.interrupted));
+	if (state === "AUDIT_STATE_FAILED") return callout("error", h("p", {}, words.failed), technical(failure));
+	return result && [drawVerdict(result, startedMs), drawFigures(result), drawFindings(result)];
 }
 
 /** @param {import("../../router.js").Board} board */
 export function auditCard({ api, store }) {
-	const working = progress(), result = make("div", { className: "stack", ariaLive: "polite" });
-	const start = button(words.start, async () => {
-		if (store.get(source)?.state !== "AUDIT_STATE_RUNNING") await api.call("ResultService/StartAudit");
-		await store.refresh([source]);
-	});
-	return {
-		element: Object.assign(card(words.title, make("p", {}, words.about), result, working.element, actions(start), more(words.more, make("p", {}, words.limits))), { id: "audit" }),
-		render() {
-			const audit = store.get(source);
-			if (!audit) return;
-			const { state, checked, total } = audit, running = state === "AUDIT_STATE_RUNNING", label = state === "AUDIT_STATE_UNSPECIFIED" || running ? words.start : words.again;
-			working.show(running ? words.running : "", Number(total) ? Number(checked) / Number(total) : undefined);
-			fill(result, [state, audit.startedMs, zoneVersion], () => outcome(audit));
-			fill(start, label, () => [new Text(label)]);
-			start.ariaDisabled = String(running);
-		},
-	};
+	const audit = store.resource("ResultService/GetAudit");
+	const { state = "AUDIT_STATE_UNSPECIFIED", checked, total } = audit.value ?? {};
+	const running = state === "AUDIT_STATE_RUNNING";
+	const label = state === "AUDIT_STATE_UNSPECIFIED" || running ? words.start : words.again;
+
+	async function start() {
+		if (!running) await audit.save(() => api.call("ResultService/StartAudit"));
+	}
+
+	const content = [
+		h("p", {}, words.about),
+		h("div", { className: "stack", ariaLive: "polite" }, audit.value && drawOutcome(audit.value)),
+		progress(running ? words.running : "", Number(total) ? Number(checked) / Number(total) : undefined),
+		actions(button(label, { subject: state, run: start, ...running && { ariaDisabled: "true" } })),
+		more(words.more, h("p", {}, words.limits)),
+	];
+	return withProps(card(words.title, content), { id: "audit" });
 }

@@ -1,7 +1,10 @@
 /** The card that finishes the event, which destroys its personal data. */
 
 import { Refused } from "../../../lib/api.js";
-import { ask, button, fill, make } from "../../../lib/dom.js";
+import { button, withAction } from "../../../lib/ui/action.js";
+import { confirmDanger } from "../../../lib/ui/dialog.js";
+import { h, withProps } from "../../../lib/ui/draw.js";
+import { bind } from "../../../lib/ui/edits.js";
 import attendeeMailWords from "../../../words/board/attendee-mail.js";
 import consoleWords from "../../../words/board/console.js";
 import resultsWords from "../../../words/board/results.js";
@@ -11,82 +14,109 @@ import { actions, callout, card, more, progress, staffLabel } from "../../parts.
 import { focusCard } from "./focus.js";
 import { isJoinable, uploadsEnd } from "./stage.js";
 
-/** @typedef {import("../../../lib/messages.js").Lifecycle} Lifecycle */
+/** @import { Lifecycle } from "../../../lib/messages.js" */
+/** @import { Board } from "../../router.js" */
 
-const words = resultsWords.finish, { cancel } = consoleWords, { unsent } = attendeeMailWords;
-const source = "ResultService/GetLifecycle", mail = "AttendeeMailService/GetAttendeeMail";
+const words = resultsWords.finish;
+const source = "ResultService/GetLifecycle";
+const mail = "AttendeeMailService/GetAttendeeMail";
 
-/** @param {string} title @param {string[]} items */
-const list = (title, items) => make("div", {}, make("h3", {}, title), make("ul", { className: "bullets" }, ...items.map(item => make("li", {}, item))));
+/** @param {(string | false)[]} lines */
+const paragraphs = lines => lines.map(line => line && h("p", {}, line));
 
-/**
- * Asks the operator to type a word. Case, spaces and quotes do not matter.
- * @param {Lifecycle} life @param {number} now @param {number} waiting the number of attendees whose contacts mail is unsent
- */
-async function confirm({ finishAdvisedMs, reportMs, closesMs, stage }, now, waiting) {
-	const input = make("input", { autocomplete: "off", autocapitalize: "none", spellcheck: false }), typed = field(words.type, input);
-	const check = () => input.setCustomValidity(input.value.normalize("NFKC").toLowerCase().replace(/\P{L}/gu, "") === words.word ? "" : words.mistyped);
-	input.addEventListener("input", check);
-	input.addEventListener("invalid", event => {
-		event.preventDefault();
-		typed.setError(words.mistyped);
-		typed.focus();
-	});
-	check();
-	const cautions = stage !== "STAGE_CLOSED" ? []
-		: [waiting > 0 && unsent({ n: waiting }), now < Number(finishAdvisedMs) && words.early({ day: formatDay(finishAdvisedMs) }), Number(reportMs) < Number(closesMs) && words.noReport].filter(Boolean);
-	const answer = ask(words.confirm, [words.summary], { yes: words.yes }, cancel,
-		...cautions.length ? [callout("warning", ...cautions.map(text => make("p", {}, text)))] : [], typed.element);
-	document.querySelector("body > dialog:last-of-type .act")?.classList.add("danger");
-	return await answer === "yes";
+/** Reasons not to finish yet. @param {Board["store"]} store */
+function cautionsOf(store) {
+	const life = store.get(source);
+	if (life?.stage !== "STAGE_CLOSED") return [];
+	const unsent = store.get(mail)?.contactsWaiting ?? 0;
+	return [
+		unsent > 0 && attendeeMailWords.unsent({ n: unsent }),
+		store.now() < Number(life.finishAdvisedMs) && words.early({ day: formatDay(life.finishAdvisedMs) }),
+		Number(life.reportMs) < Number(life.closesMs) && words.noReport,
+	];
 }
 
-/** @param {Lifecycle} life @param {number} now @returns {["" | "info" | "error", string[]]} the tone of a callout, if any, and the paragraphs */
-function describe(life, now) {
-	const { stage, finishAdvisedMs, finishedMs, finishedBy, mayFinish } = life;
-	if (stage === "STAGE_FINISHED") {
-		const finished = words.finished({ time: formatTime(finishedMs, "long"), by: finishedBy });
-		return life.keyCopySurvives ? ["error", [words.keyCopy, finished, words.copies]] : ["info", [finished, words.copies]];
+/** Case, spaces and quotes do not matter. @param {string} typed */
+const isTheWord = typed => typed.normalize("NFKC").toLowerCase().replace(/\P{L}/gu, "") === words.word;
+
+/** Asks the operator to type a word. @param {(string | false)[]} cautions */
+function confirm(cautions) {
+	let typed = "";
+	let error = "";
+
+	/** @param {string} text */
+	function type(text) {
+		typed = text;
+		error = "";
 	}
-	if (stage === "STAGE_FINISH_INTERRUPTED") return ["error", [words.interrupted]];
-	if (stage === "STAGE_FINISHING") return ["", []];
-	if (isJoinable(life)) return ["", [words.about, words.adviceUndated]];
-	const when = mayFinish ? [] : [stage === "STAGE_CLOSED" ? words.soon : words.possible({ time: formatTime(uploadsEnd(life), "long") })];
-	return ["", [words.about, ...now < Number(finishAdvisedMs) ? [words.advice({ day: formatDay(finishAdvisedMs) })] : [], words.first, ...when]];
+
+	/** @param {Event & { target: HTMLInputElement }} event */
+	function oninvalid(event) {
+		event.preventDefault();
+		error = words.mistyped;
+		event.target.focus();
+	}
+
+	const content = () => [
+		cautions.some(Boolean) && callout("warning", paragraphs(cautions)),
+		field({
+			label: words.type, error, autocomplete: "off", autocapitalize: "none", spellcheck: false, ...bind(typed, type), oninvalid,
+			ondraw: input => input.setCustomValidity(isTheWord(typed) ? "" : words.mistyped),
+		}),
+	];
+	return confirmDanger({ title: words.confirm, lines: [words.summary], content, confirm: words.yes, cancel: consoleWords.cancel });
 }
 
-/** @param {import("../../router.js").Board} board */
-export function finishCard({ api, store }) {
-	const text = make("div", { className: "stack", ariaLive: "polite" }), effects = make("div", { className: "stack" }), working = progress();
-	let calling = false;
-
-	async function finish() {
-		await store.refresh([mail]);
-		const life = store.get(source);
-		if (!life || !await confirm(life, store.now(), store.get(mail)?.contactsWaiting ?? 0)) return;
-		calling = true;
-		render();
-		focusCard(element);
-		const error = await api.call("OperatorService/FinishGames").then(() => undefined, error => error);
-		await store.refresh([source]);
-		calling = false;
-		render();
-		if (!error || Number(store.get(source)?.finishedMs)) return; // the gateway continues after a timeout, and the card shows the outcome
+/** @param {Board} board */
+async function finish({ api, store }) {
+	const life = store.resource(source);
+	focusCard("finish");
+	try {
+		await life.save(() => api.call("OperatorService/FinishGames"));
+	} catch (error) {
+		await life.refresh();
+		if (Number(life.value?.finishedMs)) return; // the gateway continues after a timeout, and the card shows the outcome
 		throw error instanceof Refused && error.reason === "CLOSED" ? new Error(words.refused) : error;
 	}
+}
 
-	function render() {
-		const life = store.get(source);
-		if (!life) return;
-		const [tone, lines] = describe({ ...life, finishedBy: staffLabel(store, life.finishedBy) }, store.now()), finished = life.stage === "STAGE_FINISHED", running = !finished && (calling || life.stage === "STAGE_FINISHING");
-		const paragraphs = () => lines.map(line => make("p", {}, line));
-		fill(text, lines, () => tone ? [callout(tone, ...paragraphs())] : paragraphs());
-		fill(effects, finished, () => [list(finished ? words.destroyed : words.destroys, words.destroyedItems), list(finished ? words.kept : words.keeps, words.keptItems)]);
-		working.show(running ? `${words.steps[life.finishSteps] ?? ""} ${words.mayLeave}` : "");
-		controls.hidden = finished || running || !life.mayFinish;
+/** @param {Lifecycle} life @param {Board["store"]} store */
+function drawStage(life, store) {
+	const { stage, finishAdvisedMs, finishedMs, finishedBy, mayFinish, keyCopySurvives } = life;
+	if (stage === "STAGE_FINISHED") {
+		const finished = words.finished({ time: formatTime(finishedMs, "long"), by: staffLabel(store, finishedBy) });
+		return callout(keyCopySurvives ? "error" : "info", paragraphs([keyCopySurvives && words.keyCopy, finished, words.copies]));
+	}
+	if (stage === "STAGE_FINISH_INTERRUPTED") return callout("error", paragraphs([words.interrupted]));
+	if (stage === "STAGE_FINISHING") return undefined;
+	if (isJoinable(life)) return paragraphs([words.about, words.adviceUndated]);
+	const advice = store.now() < Number(finishAdvisedMs) && words.advice({ day: formatDay(finishAdvisedMs) });
+	const when = stage === "STAGE_CLOSED" ? words.soon : words.possible({ time: formatTime(uploadsEnd(life), "long") });
+	return paragraphs([words.about, advice, words.first, !mayFinish && when]);
+}
+
+/** @param {string} title @param {string[]} items */
+const drawList = (title, items) => h("div", {}, h("h3", {}, title), h("ul", { className: "bullets" }, items.map(item => h("li", {}, item))));
+
+/** @param {Board} board */
+export const finishCard = board => withAction(finishing => {
+	const { store } = board;
+	const life = store.get(source);
+	const finished = life?.stage === "STAGE_FINISHED";
+	const running = life && !finished && (finishing.busy || life.stage === "STAGE_FINISHING");
+
+	async function confirmAndFinish() {
+		await store.refresh([mail]);
+		if (await confirm(cautionsOf(store))) await finishing.run(() => finish(board));
 	}
 
-	const controls = Object.assign(actions(button(words.action, finish, { className: "danger" })), { hidden: true });
-	const element = Object.assign(card(words.title, text, working.element, controls, more(words.more, effects)), { id: "finish" });
-	return { element, render };
-}
+	const content = [
+		h("div", { className: "stack", ariaLive: "polite" }, life && drawStage(life, store)),
+		progress(running ? `${words.steps[life.finishSteps] ?? ""} ${words.mayLeave}` : ""),
+		life?.mayFinish && !finished && !running && actions(button(words.action, { className: "danger", run: confirmAndFinish })),
+		more(words.more, h("div", { className: "stack" },
+			drawList(finished ? words.destroyed : words.destroys, words.destroyedItems),
+			drawList(finished ? words.kept : words.keeps, words.keptItems))),
+	];
+	return withProps(card(words.title, content), { id: "finish" });
+});

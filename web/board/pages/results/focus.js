@@ -1,7 +1,4 @@
-/** Scrolls to a card and gives it the focus, so that the keyboard continues from there. @param {HTMLElement} card */
-export function focusCard(card) {
-	card.tabIndex = -1;
-	card.addEventListener("blur", () => card.removeAttribute("tabindex"), { once: true });
-	card.scrollIntoView();
-	card.focus();
-}
+import { focus } from "../../../lib/ui/draw.js";
+
+/** Scrolls to a card and gives it the focus, so that the keyboard continues from there. @param {string} id the card's */
+export const focusCard = id => focus(`#${id}`, { preventScroll: true })?.scrollIntoView();

@@ -1,83 +1,106 @@
 /** The fields of the rules. The gateway checks their values. */
 
 import { translatedName } from "../../../lib/brand.js";
-import { button, make } from "../../../lib/dom.js";
 import { format } from "../../../lib/message.js";
+import { button } from "../../../lib/ui/action.js";
+import { focus, h } from "../../../lib/ui/draw.js";
 import { lang } from "../../../lib/words.js";
 import words from "../../../words/board/rules.js";
 import { browserZone, formatDays, formatLocal } from "../../dates.js";
-import { field, FieldErrors } from "../../field.js";
-import { foldedCard } from "../../folded.js";
-import { card, more as folded } from "../../parts.js";
+import { FieldErrors, incompleteFields } from "../../field.js";
+import { foldedCard, openWhenNeeded } from "../../folded.js";
+import { card, more } from "../../parts.js";
 import { collectibleList } from "./collectibles.js";
 
 /** @typedef {import("../../../lib/messages.js").RulesForm} RulesForm */
 /** @typedef {import("../../../lib/messages.js").RulesProblem} RulesProblem */
 
+export const source = "RulesService/GetRulesForm";
+
 /** @param {RulesProblem} problem */
 export const describeProblem = ({ code, min, max, choices }) => choices?.length ? words.whichZone({ zones: new Intl.ListFormat(lang, { type: "disjunction" }).format(choices) }) :
 	format(words.problems[/** @type {keyof typeof words.problems} */ (code)] ?? words.badValue, code === "bad_day" ? { min: String(min), max: String(max) } : { min, max }); // years are not grouped
 
-/** @param {import("../../router.js").Board} board */
-export function rulesForm(board) {
-	/** @type {Map<string, HTMLInputElement>} */
-	const controls = new Map();
-	/** @param {keyof typeof words.hints} name @param {Partial<HTMLInputElement>} [properties] */
-	function input(name, properties) {
-		const control = make("input", { autocomplete: "off", ...properties });
-		controls.set(name, control);
-		return field(words.labels[name], control, words.hints[name]);
+const count = { inputMode: "numeric" };
+const day = { type: "date", max: "9999-12-31" };
+const time = { type: "time" };
+
+/** The properties of each field's input. */
+const inputs = {
+	name: {},
+	firstDay: day,
+	openingTime: time,
+	lastDay: day,
+	closingTime: time,
+	timeZone: { spellcheck: false, list: "time-zones" },
+	bronze: count,
+	silver: count,
+	gold: count,
+	starterCollectibles: count,
+	friendsPerCollectible: count,
+	stepGoal: count,
+	graceHours: { inputMode: "decimal" },
+	qrTaps: {},
+};
+
+export const labels = Object.fromEntries(Object.entries(words.labels).filter(([name]) => name in inputs || name === "collectibles"));
+
+const zoneNames = new Set(["UTC", ...Intl.supportedValuesOf("timeZone")]);
+const zones = h("datalist", { id: "time-zones" }, Array.from(zoneNames, value => h("option", { value }, value.replace(/.*\//, "").replaceAll("_", " "))));
+
+const quiet = (/** @type {string} */ text) => h("p", { className: "quiet" }, text);
+
+/** Throws if a date or time is half typed. The browser reports it as empty, which would mean no limit. */
+export function checkComplete() {
+	const names = incompleteFields("rules");
+	if (names.length) throw new FieldErrors(Object.fromEntries(names.map(name => [name, words.incomplete])));
+}
+
+/** @param {import("../../router.js").Board} board @param {import("../../editor.js").Editor} editor */
+export function rulesForm(board, editor) {
+	const collectibles = collectibleList(board, editor);
+	const ownZone = browserZone();
+
+	/** @param {keyof typeof inputs} name @param {import("../../parts.js").Child} [extra] */
+	const input = (name, extra) => editor.field(name, { name, hint: words.hints[name], autocomplete: "off", extra, ...inputs[name] });
+
+	/** @param {...(keyof typeof inputs)} names */
+	const row = (...names) => h("div", { className: "field-row" }, names.map(name => input(name)));
+
+	function useOwnZone() {
+		editor.edit({ timeZone: ownZone });
+		focus("#rules [name=timeZone]");
 	}
-	const number = { inputMode: "numeric" }, day = { type: "date", max: "9999-12-31" }, time = { type: "time" }, collectibles = collectibleList(board);
-	const fields = {
-		name: input("name"), firstDay: input("firstDay", day), openingTime: input("openingTime", time), lastDay: input("lastDay", day),
-		closingTime: input("closingTime", time), timeZone: input("timeZone", { spellcheck: false }),
-		bronze: input("bronze", number), silver: input("silver", number), gold: input("gold", number),
-		starterCollectibles: input("starterCollectibles", number), friendsPerCollectible: input("friendsPerCollectible", number), collectibles,
-		stepGoal: input("stepGoal", number), graceHours: input("graceHours", { inputMode: "decimal" }), qrTaps: input("qrTaps", { type: "checkbox" }),
-	};
-	const zones = make("datalist", { id: "time-zones" }, ...Array.from(new Set(["UTC", ...Intl.supportedValuesOf("timeZone")]), value =>
-		make("option", { value }, value.replace(/.*\//, "").replaceAll("_", " "))));
-	controls.get("timeZone")?.setAttribute("list", zones.id);
-	const ownZone = browserZone(), useZone = button(words.useZone({ zone: ownZone }), () => {
-		fields.timeZone.set(ownZone);
-		controls.get("timeZone")?.dispatchEvent(new Event("input", { bubbles: true }));
-		fields.timeZone.focus();
-	});
-	fields.timeZone.element.append(useZone);
-	/** @param {...(keyof typeof fields)} names */
-	const row = (...names) => make("div", { className: "field-row" }, ...names.map(name => fields[name].element));
-	const quiet = (/** @type {string} */ text) => make("p", { className: "quiet" }, text);
-	const more = foldedCard(words.more, row("stepGoal", "graceHours"), fields.qrTaps.element).element;
-	const times = folded(words.times, row("openingTime", "closingTime"));
-	/** Opens the section that has a field. @param {string} name */
-	const reveal = name => fields[/** @type {keyof typeof fields} */ (name)]?.element.closest("details")?.setAttribute("open", "");
-	return {
-		fields,
-		layout: [
-			card(words.event, fields.name.element, row("firstDay", "lastDay"), times, fields.timeZone.element, zones),
+
+	function draw() {
+		const { openingTime, closingTime, timeZone } = editor.values;
+		return [
+			card(words.event,
+				input("name"),
+				row("firstDay", "lastDay"),
+				openWhenNeeded({ needed: !!(openingTime || closingTime), details: more(words.times, row("openingTime", "closingTime")) }),
+				input("timeZone", timeZone !== ownZone && button(words.useZone({ zone: ownZone }), { run: useOwnZone })),
+				zones),
 			card(words.medals, quiet(words.aboutMedals), row("bronze", "silver", "gold")),
-			foldedCard(words.labels.collectibles, row("starterCollectibles", "friendsPerCollectible"), quiet(words.aboutCollectibles), collectibles.element).element,
-			more,
-		],
-		/** Follows the values: a time is never folded away, and the browser's zone is offered if it is another. */
-		adapt() {
-			times.open ||= !!(fields.openingTime.get() || fields.closingTime.get());
-			useZone.hidden = fields.timeZone.get() === ownZone;
-		},
-		/** Throws if a date or time is half typed. The browser reports it as empty, which would mean no limit. */
-		checkComplete() {
-			const partial = Array.from(controls).filter(([, control]) => control.validity.badInput);
-			for (const [name] of partial) reveal(name);
-			if (partial.length) throw new FieldErrors(Object.fromEntries(partial.map(([name]) => [name, words.incomplete])));
-		},
-		/** Reveals the fields that have problems, and returns the error that explains them. @param {RulesProblem[]} problems */
-		explain(problems) {
-			for (const { field: name, row } of problems) reveal(row ? "collectibles" : name);
-			collectibles.mark(problems.filter(problem => problem.row).map(problem => ({ ...problem, text: describeProblem(problem) })));
-			return new FieldErrors(Object.fromEntries(problems.map(problem => problem.row ? ["collectibles", words.checkMarked] : [problem.field, describeProblem(problem)])));
-		},
-	};
+			foldedCard({
+				title: words.labels.collectibles,
+				needed: !!editor.errors.collectibles,
+				content: [row("starterCollectibles", "friendsPerCollectible"), quiet(words.aboutCollectibles), collectibles.draw()],
+			}),
+			foldedCard({ title: words.more, content: [row("stepGoal", "graceHours"), input("qrTaps")] }),
+		];
+	}
+
+	/** Marks the collectibles that have problems, and returns the error that explains all problems. @param {RulesForm} sent @param {RulesProblem[]} problems */
+	function explain(sent, problems) {
+		const inRows = problems.filter(problem => problem.row);
+		const texts = Object.fromEntries(problems.filter(problem => !problem.row).map(problem => [problem.field, describeProblem(problem)]));
+		collectibles.mark(inRows.map(problem => ({ row: sent.collectibles[problem.row - 1], part: problem.field, text: describeProblem(problem) })));
+		if (inRows.length) texts.collectibles = words.checkMarked;
+		return new FieldErrors(texts);
+	}
+
+	return { draw, explain };
 }
 
 /** What the phone's preview shows of a form. Values that are not valid yet are left out. @param {RulesForm} form @returns {import("../../preview.js").Draft} */

@@ -1,11 +1,14 @@
 /** Shows what a change of the rules does, before it is applied. */
 
-import { ask, make } from "../../../lib/dom.js";
+import { ask } from "../../../lib/ui/dialog.js";
+import { h } from "../../../lib/ui/draw.js";
 import { lang } from "../../../lib/words.js";
 import consoleWords from "../../../words/board/console.js";
 import words from "../../../words/board/rules.js";
 import { formatLocal } from "../../dates.js";
 import { callout, chip, count, technical } from "../../parts.js";
+
+/** @import { Child } from "../../parts.js" */
 
 const { cancel, close } = consoleWords;
 
@@ -20,20 +23,21 @@ function describeValue(field, value) {
 	return formatLocal(value, value.includes(" ") ? "full" : "fullDay");
 }
 
-/** @param {string} label @param {...(Node | string)} content */
-const row = (label, ...content) => make("div", {}, make("dt", {}, label), make("dd", {}, ...content));
+/** @param {string} label @param {...Child} content */
+const row = (label, ...content) => h("div", {}, h("dt", {}, label), h("dd", {}, ...content));
 
 /** One row for each changed value, and one each for all added and all removed collectibles. @param {import("../../../lib/messages.js").RulesDifference[]} differences */
 function differenceList(differences) {
-	const labels = /** @type {Record<string, string>} */ ({ ...words.labels, ...words.differences }), list = new Intl.ListFormat(lang);
+	const labels = /** @type {Record<string, string>} */ ({ ...words.labels, ...words.differences });
+	const list = new Intl.ListFormat(lang);
 	const single = differences.filter(({ field, before, after }) => field === "collectible" && !(before && after));
 	/** @param {string} label @param {"before" | "after"} side */
 	function collected(label, side) {
 		const names = single.map(one => one[side]).filter(Boolean);
 		return names.length > 0 && row(label, list.format(names));
 	}
-	return make("dl", {}, ...differences.filter(one => !single.includes(one)).map(({ field, before, after }) => row(labels[field] ?? field,
-		make("bdi", { className: "quiet" }, describeValue(field, before)), " → ", make("strong", {}, make("bdi", {}, describeValue(field, after))))),
+	return h("dl", {}, ...differences.filter(one => !single.includes(one)).map(({ field, before, after }) => row(labels[field] ?? field,
+		h("bdi", { className: "quiet" }, describeValue(field, before)), " → ", h("strong", {}, h("bdi", {}, describeValue(field, after))))),
 	collected(labels.added, "after"), collected(labels.removed, "before"));
 }
 
@@ -42,41 +46,44 @@ function consequenceCallout({ code, medal, count: n }) {
 	const text = words.consequences[/** @type {keyof typeof words.consequences} */ (code)];
 	const counted = words.counts[/** @type {keyof typeof words.counts} */ (code)];
 	return callout(serious.includes(code) ? "warning" : "info",
-		make("p", {}, medal && make("strong", {}, words.labels[/** @type {"bronze" | "silver" | "gold"} */ (medal)], words.colon), text ?? words.otherEffect),
+		h("p", {}, medal && h("strong", {}, words.labels[/** @type {"bronze" | "silver" | "gold"} */ (medal)], words.colon), text ?? words.otherEffect),
 		!text && technical(code),
-		n > 0 && counted && make("p", {}, chip(counted + words.colon + count(n))));
+		n > 0 && counted && h("p", {}, chip(counted + words.colon + count(n))));
 }
 
-/** The differences of a dry run, and their consequences. @param {import("../../../lib/messages.js").ChangeRulesResponse} plan @returns {HTMLElement[]} */
+/** The differences of a dry run, and their consequences. @param {import("../../../lib/messages.js").ChangeRulesResponse} plan */
 export const reviewOf = ({ differences, consequences }) => [
-	differences.length ? differenceList(differences) : make("p", {}, words.sameRules),
-	...consequences.length ? [make("h3", {}, words.whatHappens),
+	differences.length ? differenceList(differences) : h("p", {}, words.sameRules),
+	...consequences.length ? [h("h3", {}, words.whatHappens),
 		...consequences.toSorted((a, b) => Number(serious.includes(b.code)) - Number(serious.includes(a.code))).map(consequenceCallout)] : [],
 ];
 
 /** Says that closing sends the contacts mail. @param {import("../../router.js").Board} board @param {import("../../../lib/messages.js").ChangeRulesResponse} plan */
 export async function mailWarning({ api }, { consequences }) {
-	const [closes, reopens] = ["closes_now", "reopens"].map(wanted => consequences.some(({ code }) => code === wanted));
+	const closes = consequences.some(({ code }) => code === "closes_now");
+	const reopens = consequences.some(({ code }) => code === "reopens");
 	if (!closes && !reopens) return [];
-	const mail = await api.call("AttendeeMailService/GetAttendeeMail").catch(() => undefined), n = mail?.contactsChosen ?? 0; // the warning needs no count
-	if (reopens) return mail?.contactsSent ? [callout("info", make("p", {}, words.contactsMailAgain))] : [];
-	return [callout("warning", make("p", {}, words.contactsMail), n > 0 && make("p", {}, chip(words.contactsChosen + words.colon + count(n))))];
+	const mail = await api.call("AttendeeMailService/GetAttendeeMail").catch(() => undefined); // the warning needs no count
+	const n = mail?.contactsChosen ?? 0;
+	if (reopens) return mail?.contactsSent ? [callout("info", h("p", {}, words.contactsMailAgain))] : [];
+	return [callout("warning", h("p", {}, words.contactsMail), n > 0 && h("p", {}, chip(words.contactsChosen + words.colon + count(n))))];
 }
 
 /** Warns that a new time zone does not move the end of anyone's access. @param {import("../../router.js").Board} board @param {import("../../../lib/messages.js").ChangeRulesResponse} plan */
 export function staffWarning({ store }, { differences }) {
 	const members = store.get("StaffService/ListStaff")?.members ?? [];
 	const affected = members.some(({ state, expiresMs }) => ["STAFF_STATE_ACTIVE", "STAFF_STATE_INVITED"].includes(state) && Number(expiresMs) > 0);
-	return affected && differences.some(({ field }) => field === "timeZone") ? [callout("warning", make("p", {}, words.staffKeepTheirEnd))] : [];
+	return affected && differences.some(({ field }) => field === "timeZone") ? [callout("warning", h("p", {}, words.staffKeepTheirEnd))] : [];
 }
 
 /**
  * Asks whether to apply a change. An organiser who may not apply it can only read it.
- * @param {import("../../router.js").Board} board @param {string} title @param {string} action @param {HTMLElement[]} content
+ * @param {import("../../router.js").Board} board @param {{ title: string, apply: string, review: () => Child }} change
  */
-export async function confirmChange({ may }, title, action, content) {
-	const allowed = may("direct"), review = make("div", { className: "stack rules-review" }, ...content, !allowed && make("p", {}, words.mayNotApply));
-	const answer = ask(title, [], allowed ? { apply: action } : {}, allowed ? cancel : close, review);
-	review.closest("dialog")?.scrollTo(0, 0); // the browser has scrolled to the focused button
+export async function confirmChange({ may }, { title, apply, review }) {
+	const allowed = may("direct");
+	const content = () => h("div", { className: "stack rules-review" }, review(), !allowed && h("p", {}, words.mayNotApply));
+	const answer = ask({ title, content, answers: allowed ? { apply } : {}, cancel: allowed ? cancel : close });
+	document.querySelector("dialog:has(.rules-review)")?.scrollTo(0, 0); // the browser has scrolled to the focused button
 	return await answer === "apply";
 }

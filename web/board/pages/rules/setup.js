@@ -2,16 +2,19 @@
 
 import { Refused } from "../../../lib/api.js";
 import { refreshBrand } from "../../../lib/brand.js";
-import { button, make, save } from "../../../lib/dom.js";
+import { Action, button } from "../../../lib/ui/action.js";
+import { h, redraw } from "../../../lib/ui/draw.js";
+import { bind } from "../../../lib/ui/edits.js";
+import { saveFile } from "../../../lib/ui/share.js";
 import lookWords from "../../../words/board/look.js";
 import words from "../../../words/board/rules.js";
 import { describeError } from "../../errors.js";
 import { loadDraft, saveDraft } from "../../drafts.js";
-import { actions, announce, callout, card, more, progress, technical } from "../../parts.js";
+import { actions, announce, callout, card, find, more, progress, technical } from "../../parts.js";
 import { exportLook, importLook, lossesOfLook } from "../look/transfer.js";
 import { exportMail, importMail } from "../mail/transfer.js";
 import { exportTrading, planTrading } from "../trading/transfer.js";
-import { describeProblem } from "./form.js";
+import { describeProblem, source } from "./form.js";
 import { confirmChange, reviewOf } from "./review.js";
 
 /** @typedef {import("./form.js").RulesForm} RulesForm */
@@ -53,38 +56,28 @@ function explain(error) {
 
 /** @param {import("../../router.js").Board} board @param {() => boolean} isEdited whether the rules' form has unsaved edits */
 export function setupCard(board, isEdited) {
-	const { api, store, operator: { games } } = board, working = progress();
-	const failure = make("div", { className: "error", role: "alert" }), interrupted = make("div");
-	const picker = make("input", { type: "file", id: "setup-file", accept: ".json,application/json", hidden: true });
-	let busy = false;
+	const { api, store, operator: { games } } = board;
+	const action = new Action();
+	/** The progress of the action. @type {{ text: string, part?: number }} */
+	let step = { text: "" };
 
-	/** Runs one job at a time, and reports its error. @param {() => Promise<void>} job */
-	async function run(job) {
-		if (busy) return;
-		[busy, failure.textContent] = [true, ""];
-		await job().catch(error => failure.append(...explain(error)));
-		busy = false;
-		working.show("");
-		showInterrupted();
-	}
-
-	function showInterrupted() {
-		const name = loadDraft(games, unfinished);
-		interrupted.hidden = !name;
-		interrupted.replaceChildren(name ? callout("warning", make("p", {}, words.setup.interrupted({ file: name }))) : "");
+	/** @param {string} text @param {number} [part] */
+	function showStep(text, part) {
+		step = { text, part };
+		redraw();
 	}
 
 	async function download() {
 		if (isEdited()) throw new Error(words.setup.unsaved);
-		working.show(words.setup.collecting);
+		showStep(words.setup.collecting);
 		const [{ form: rules }, look, mail = null, trading] = await Promise.all([
-			api.call("RulesService/GetRulesForm"), exportLook(board), exportMail(board), exportTrading(board)]);
-		save(`${games}-setup.json`, "application/json", [JSON.stringify({ format, version, rules, look, mail, trading }, null, "\t"), "\n"]);
+			api.call(source), exportLook(board), exportMail(board), exportTrading(board)]);
+		saveFile(`${games}-setup.json`, "application/json", [JSON.stringify({ format, version, rules, look, mail, trading }, null, "\t"), "\n"]);
 	}
 
-	/** @param {Partial<RulesForm>} form @param {string} basedOn @param {boolean} dryRun */
-	async function changeRules(form, basedOn, dryRun) {
-		const result = await api.call("RulesService/ChangeRules", { form, version: basedOn, dryRun }).catch(error => {
+	/** @param {{ form: Partial<RulesForm>, version: string, dryRun?: boolean }} request */
+	async function changeRules(request) {
+		const result = await api.call("RulesService/ChangeRules", request).catch(error => {
 			throw error instanceof Refused && error.code === "invalid_argument" ? new Error(words.setup.corrupt) : error;
 		});
 		const [problem] = result.problems;
@@ -96,27 +89,33 @@ export function setupCard(board, isEdited) {
 	/** Each step is idempotent, so loading the file again completes an interrupted load. @param {File} file */
 	async function load(file) {
 		if (isEdited()) throw new Error(words.setup.unsaved);
-		working.show(words.setup.reading);
-		const { rules, look, mail, trading } = await readSetup(file), current = await api.call("RulesService/GetRulesForm");
+		showStep(words.setup.reading);
+		const { rules, look, mail, trading } = await readSetup(file);
+		const current = await api.call(source);
 		const form = { ...current.form, ...Object.fromEntries(loaded.map(key => [key, rules[key]])) };
-		const plan = await changeRules(form, current.version, true), takeName = make("input", { type: "checkbox" });
-		const losses = await lossesOfLook(board, look), pins = trading && await planTrading(board, trading, rules.firstDay, form.firstDay ?? "");
-		working.show("");
-		if (!await confirmChange(board, words.setup.load, words.setup.replace, [
-			make("p", {}, words.setup.replaces({ name: rules.name })),
-			make("label", { className: "check", hidden: rules.name === form.name }, takeName, words.setup.takeName({ name: rules.name })),
-			...losses.length ? [callout("warning", ...losses.map(text => make("p", {}, text)))] : [],
-			...pins ? [pins.review] : [],
-			...reviewOf(plan),
-		])) return;
+		const plan = await changeRules({ form, version: current.version, dryRun: true });
+		const losses = await lossesOfLook(board, look);
+		const pins = trading && await planTrading(board, trading, rules.firstDay, form.firstDay ?? "");
+		let takeName = false;
+		const review = () => [
+			h("p", {}, words.setup.replaces({ name: rules.name })),
+			rules.name !== form.name && h("label", { className: "check" },
+				h("input", { type: "checkbox", ...bind(takeName, checked => takeName = checked) }),
+				words.setup.takeName({ name: rules.name })),
+			losses.length > 0 && callout("warning", losses.map(text => h("p", {}, text))),
+			pins?.review,
+			reviewOf(plan),
+		];
+		showStep("");
+		if (!await confirmChange(board, { title: words.setup.load, apply: words.setup.replace, review })) return;
 
-		interrupted.hidden = true;
-		working.show(words.setup.loading, 0);
-		await changeRules(takeName.checked ? { ...form, name: rules.name } : form, current.version, false);
-		saveDraft(games, unfinished, file.name);
-		await store.refresh();
+		showStep(words.setup.loading, 0);
+		await store.resource(source).save(async () => {
+			await changeRules({ form: takeName ? { ...form, name: rules.name } : form, version: current.version });
+			saveDraft(games, unfinished, file.name);
+		});
 		await refreshBrand();
-		await importLook(board, look, (done, total) => working.show(words.setup.loading, .1 + .8 * done / total));
+		await importLook(board, look, (done, total) => showStep(words.setup.loading, .1 + .8 * done / total));
 		await pins?.load();
 		await importMail(board, mail ?? undefined);
 		saveDraft(games, unfinished, undefined);
@@ -124,13 +123,25 @@ export function setupCard(board, isEdited) {
 		announce(words.setup.loaded);
 	}
 
-	picker.addEventListener("change", async () => {
+	/** @param {HTMLInputElement} picker */
+	async function choose(picker) {
 		const file = picker.files?.[0];
-		if (file) await run(() => load(file));
+		if (file) await action.run(() => load(file));
 		picker.value = ""; // so that the same file can be chosen again
-	});
-	showInterrupted();
-	return card(words.setup.title, interrupted,
-		actions(button(words.setup.download, () => run(download)), button(words.setup.load, () => busy || picker.click()), picker), working.element, failure,
-		more("", make("p", {}, words.setup.about)));
+	}
+
+	function draw() {
+		const interrupted = !action.busy && loadDraft(games, unfinished);
+		return card(words.setup.title,
+			interrupted && callout("warning", h("p", {}, words.setup.interrupted({ file: interrupted }))),
+			actions(
+				button(words.setup.download, { action, run: download }),
+				button(words.setup.load, { action, run: () => find("#setup-file").click() }),
+				h("input", { type: "file", id: "setup-file", accept: ".json,application/json", hidden: true, onchange: event => choose(event.target) })),
+			progress(action.busy ? step.text : "", step.part),
+			h("div", { className: "error", role: "alert" }, explain(action.error)),
+			more("", h("p", {}, words.setup.about)));
+	}
+
+	return { draw };
 }

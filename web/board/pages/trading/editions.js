@@ -13,12 +13,17 @@ import partNames from "../../../words/parts.js";
 
 export const source = "OrganiserService/GetTrading";
 /** As in package rules. */
-export const attendeesPerRareCopy = 10, maxCopies = 1_000_000;
+export const attendeesPerRareCopy = 10;
+export const maxCopies = 1_000_000;
 export const defaultAttendees = 200;
 const maxAttempts = 5;
 
 /** Call it only once the store has loaded. @param {Board} board */
 export const setupOf = ({ store }) => /** @type {TradingSetup & { editions: Editions }} */ (store.get(source));
+
+export const signOf = (/** @type {Board} */ board, /** @type {Edition} */ { id }) => setupOf(board).signs.find(sign => sign.edition === id);
+/** The branding item with a pin's picture. @param {{ id: number }} pin */
+export const itemOf = ({ id }) => `edition/${id}`;
 
 export const packPins = (/** @type {Editions} */ { series }) => series.flatMap(one => one.editions);
 export const allPins = (/** @type {Editions} */ editions) => [...editions.places, ...packPins(editions)];
@@ -40,19 +45,37 @@ export function sameName(a, b) {
 /** Translates the gateway's refusal of some editions. Other errors stay as they are. @param {unknown} error @param {Editions} editions the saved ones */
 export function translate(error, editions) {
 	if (!(error instanceof Refused)) return error;
-	const { refusal, field, edition } = error.metadata, pin = findPin(editions, Number(edition));
-	const text = refusal === "HAS_COPIES" ? words.hasCopies
-		: error.reason === "MALFORMED" && ({ name: words.badName, days: words.badDays, design: words.badDesign }[field] ?? words.tooMany);
-	return text ? new Error(pin ? words.about({ name: pinName(pin), problem: text }) : text) : error;
+	const problem = describeRefusal(error);
+	if (!problem) return error;
+	const pin = findPin(editions, Number(error.metadata.edition));
+	return new Error(pin ? words.about({ name: pinName(pin), problem }) : problem);
 }
 
-/** Saves an edit, unless the editions have changed since the version. @param {Board} board @param {string} version @param {Edit} edit @param {Partial<SaveTradingRequest>} [extra] */
+/** @param {Refused} error */
+function describeRefusal({ reason, metadata }) {
+	if (metadata.refusal === "HAS_COPIES") return words.hasCopies;
+	if (reason !== "MALFORMED") return "";
+	return { name: words.badName, days: words.badDays, design: words.badDesign }[metadata.field] ?? words.tooMany;
+}
+
+/** @param {Board} board @param {import("../../../lib/messages.js").Methods["OrganiserService/SaveTrading"]["request"]} request */
+export const saveTrading = ({ api, store }, request) =>
+	store.resource(source).save(() => api.call("OrganiserService/SaveTrading", request), saved => saved);
+
+/**
+ * Saves an edit, unless the editions have changed since the version.
+ * @param {Board} board @param {string} version @param {Edit} edit @param {Partial<SaveTradingRequest>} [extra]
+ */
 export async function save(board, version, edit, extra) {
-	const saved = setupOf(board).editions, editions = structuredClone(saved);
+	const saved = setupOf(board).editions;
+	const editions = structuredClone(saved);
 	if (edit(editions) === false) return;
 	for (const place of editions.places) place.name = pinName(place); // a restore can lose a name, and the gateway requires one
-	await board.api.call("OrganiserService/SaveTrading", { version, editions, attendees: expectedAttendees(saved) || defaultAttendees, ...extra })
-		.catch(error => Promise.reject(translate(error, saved)));
+	try {
+		await saveTrading(board, { version, editions, attendees: expectedAttendees(saved) || defaultAttendees, ...extra });
+	} catch (error) {
+		throw translate(error, saved);
+	}
 }
 
 /**
@@ -66,9 +89,8 @@ export async function change(board, edit, extra) {
 			return await save(board, setupOf(board).version, edit, extra);
 		} catch (error) {
 			if (!(error instanceof Refused && error.reason === "STALE")) throw error;
-		} finally {
-			await board.store.refresh([source]);
 		}
+		await board.store.refresh([source]);
 	}
 	throw new Error(common.stale);
 }

@@ -1,26 +1,29 @@
 /** The forms of a pin or a place, a series, the expected attendees and the packs. */
 
-import { make } from "../../../lib/dom.js";
+import { h } from "../../../lib/ui/draw.js";
 import words from "../../../words/board/trading.js";
-import { editor } from "../../editor.js";
-import { field, FieldErrors, parseCount } from "../../field.js";
-import { pictureControl } from "../look/picture.js";
-import { attendeesPerRareCopy, expectedAttendees, findPin, maxCopies, motifName, packPins, pinName, sameName, save, seriesName, setupOf } from "./editions.js";
+import { Editor } from "../../editor.js";
+import { FieldErrors, parseCount } from "../../field.js";
+import {
+	attendeesPerRareCopy, expectedAttendees, findPin, itemOf, maxCopies, motifName, packPins, pinName, sameName, save, setupOf, source,
+} from "./editions.js";
 
 /**
  * @import { Edition, Editions } from "../../../lib/messages.js"
  * @import { Board } from "../../router.js"
+ * @import { Trading } from "../trading.js"
  * @import { Values } from "../../editor.js"
  */
 
-const maxName = 60, maxAttendees = 1_000_000;
+const maxAttendees = 1_000_000;
 /** The chances of the default series. */
-const openWeight = 10, rareWeight = 2;
+const openWeight = 10;
+const rareWeight = 2;
 
-/** @param {string} label @param {string} [placeholder] */
-export const nameField = (label, placeholder = "") => field(label, make("input", { maxLength: maxName, autocomplete: "off", placeholder }));
-/** @param {string} label @param {string} [hint] */
-export const countField = (label, hint) => field(label, make("input", { inputMode: "numeric", autocomplete: "off", className: "short" }), hint);
+export const nameInput = /** @type {const} */ ({ maxLength: 60, autocomplete: "off" });
+export const countInput = /** @type {const} */ ({ inputMode: "numeric", autocomplete: "off", className: "short" });
+const dayInput = { type: "date", min: "2000-01-01", max: "9999-12-31" };
+const dayLabels = { firstDay: words.firstDay, lastDay: words.lastDay };
 
 /** @param {Values} values @param {string} name the field @param {number} [max] */
 export function countIn(values, name, max = maxAttendees) {
@@ -29,43 +32,55 @@ export function countIn(values, name, max = maxAttendees) {
 	return n;
 }
 
-/** @param {string} hint */
-function dayFields(hint) {
-	const inputs = [0, 1].map(() => make("input", { type: "date", min: "2000-01-01", max: "9999-12-31" }));
-	const fields = { firstDay: field(words.firstDay, inputs[0]), lastDay: field(words.lastDay, inputs[1]) };
-	return {
-		fields, element: make("div", { className: "field" }, make("div", { className: "field-row" }, fields.firstDay.element, fields.lastDay.element), make("small", {}, hint)),
-		/** @param {Values} values */
-		parse({ firstDay, lastDay }) {
-			const invalid = inputs.findIndex(input => !input.validity.valid); // an incomplete date has no value, and would mean any day
-			if (invalid >= 0) throw new FieldErrors({ [Object.keys(fields)[invalid]]: words.badDay });
-			if (lastDay && lastDay < firstDay) throw new FieldErrors({ lastDay: words.badDays });
-			return { firstDay, lastDay };
-		},
-	};
+/** @param {Editor} editor @param {string} hint */
+const drawDays = (editor, hint) => h("div", { className: "field" },
+	h("div", { className: "field-row" }, Object.keys(dayLabels).map(name => editor.field(name, { ...dayInput, name }))),
+	h("small", {}, hint));
+
+/** @param {string} formID @param {Values} values */
+function parseDays(formID, { firstDay, lastDay }) {
+	// An incomplete date has no value, and would mean any day.
+	const invalid = document.querySelector(`#${formID} [type=date]:invalid`)?.getAttribute("name");
+	if (invalid) throw new FieldErrors({ [invalid]: words.badDay });
+	if (lastDay && lastDay < firstDay) throw new FieldErrors({ lastDay: words.badDays });
+	return { firstDay, lastDay };
 }
 
 /**
  * An editor for one part of the editions.
- * @template T @param {Board} board @param {Omit<import("../../editor.js").Options, "read" | "save">} options
+ * @template T @param {Board} board
  * @param {object} part
+ * @param {string} part.name
+ * @param {Record<string, string>} part.labels
  * @param {(editions: Editions) => T | undefined} part.find
  * @param {(found: T) => Values} part.read
  * @param {(found: T, values: Values, editions: Editions) => void} part.write it throws FieldErrors
- * @param {() => Promise<boolean>} [part.then] saves something else afterwards
+ * @param {ReturnType<import("../look/picture.js").Pictures["of"]>} [part.picture] is saved afterwards
  */
-const form = (board, options, { find, read, write, then }) => editor(board, {
-	...options,
-	read() {
-		const { version, editions } = setupOf(board), found = find(editions);
-		return found && { version, values: read(found) };
-	},
-	save: (values, version) => save(board, version, editions => {
-		const found = find(editions);
-		if (!found) throw new Error(words.gone);
-		write(found, values, editions);
-	}).then(then),
-});
+function partEditor(board, { name, labels, find, read, write, picture }) {
+	const editor = new Editor(board, {
+		name,
+		labels,
+		source: board.store.resource(source),
+		read() {
+			if (!board.store.get(source)?.adopted) return undefined;
+			const { version, editions } = setupOf(board);
+			const found = find(editions);
+			return found && { version, values: read(found) };
+		},
+		async save(values, version) {
+			const chosen = picture?.chosen;
+			await save(board, version, editions => {
+				const found = find(editions);
+				if (!found) throw new Error(words.gone);
+				write(found, values, editions);
+			});
+			return !chosen || picture.save(chosen);
+		},
+	});
+	editor.follow(); // a panel needs its full height before it scrolls into view
+	return editor;
+}
 
 /** @param {Edition} pin @param {Values} values */
 function parseLimit({ limit, issued }, values) {
@@ -82,65 +97,105 @@ function setRarity(editions, pin, rare) {
 	if (model?.design && pin.design) pin.design = { ...model.design, palette: pin.design.palette, motif: pin.design.motif };
 }
 
-/** @param {import("../trading.js").Trading} trading @param {Edition} first the pin as it is now @param {boolean} isPlace */
-export function pinForm(trading, first, isPlace) {
-	const { board } = trading, { id } = first, current = () => findPin(setupOf(board).editions, id) ?? first;
-	const name = nameField(words.name, isPlace ? "" : motifName(first)), limit = countField(words.limit, " "), days = isPlace ? dayFields(words.placeDaysHint) : undefined;
-	const picture = pictureControl(trading, `edition/${id}`, () => pinName(current()), () => {});
-	const { element, render } = form(board, {
-		name: `edition-${id}`, fields: { name, limit, ...days?.fields }, layout: [name.element, picture.element, limit.element, days?.element],
-	}, {
-		find: editions => findPin(editions, id),
-		read: pin => ({ name: pin.name, limit: String(pin.limit || ""), ...days && { firstDay: pin.firstDay, lastDay: pin.lastDay } }),
-		write(pin, values, editions) {
-			if (isPlace && sameName(values.name, "")) throw new FieldErrors({ name: words.noName });
-			if (isPlace && values.name !== pin.name && editions.places.some(other => other !== pin && sameName(other.name, values.name))) throw new FieldErrors({ name: words.takenName });
-			const wanted = parseLimit(pin, values);
-			if (!isPlace && !wanted !== !pin.limit) setRarity(editions, pin, wanted > 0);
-			Object.assign(pin, { name: values.name, limit: wanted }, days?.parse(values));
-		},
-		then: picture.save,
-	});
-	const hint = /** @type {HTMLElement} */ (limit.element.querySelector("small"));
-	return {
-		element,
-		render() {
-			const pin = current(), text = pin.issued && pin.limit ? words.limitFixed : isPlace ? words.placeLimitHint : words.pinLimitHint;
-			if (hint.textContent !== text) hint.textContent = text;
-			render();
-			picture.render();
-		},
-	};
+/** The fields that pins and places share. @param {Editor} editor @param {Trading} trading @param {{ id: number, placeholder?: string, limitHint: string }} options */
+function drawPinFields(editor, { board, pictures }, { id, placeholder, limitHint }) {
+	const pin = findPin(setupOf(board).editions, id);
+	return pin && [
+		editor.field("name", { ...nameInput, placeholder }),
+		pictures.of(itemOf(pin)).draw({ label: pinName(pin) }),
+		editor.field("limit", { ...countInput, hint: pin.issued && pin.limit ? words.limitFixed : limitHint }),
+	];
 }
 
-/** @param {Board} board @param {import("../../../lib/messages.js").Series} series */
-export function seriesForm(board, series) {
-	const name = nameField(words.name, seriesName({ ...series, name: "" })), days = dayFields(words.seriesDaysHint);
-	return form(board, { name: `series-${series.number}`, fields: { name, ...days.fields }, layout: [name.element, days.element] }, {
-		find: editions => editions.series.find(({ number }) => number === series.number),
-		read: one => ({ name: one.name, firstDay: one.firstDay, lastDay: one.lastDay }),
-		write: (one, values) => void Object.assign(one, { name: values.name }, days.parse(values)),
+/** @param {Trading} trading @param {Edition} edition a pin of a series */
+export function pinForm(trading, edition) {
+	const { id } = edition;
+	const editor = partEditor(trading.board, {
+		name: `edition-${id}`,
+		labels: { name: words.name, limit: words.limit },
+		picture: trading.pictures.of(itemOf(edition)),
+		find: editions => findPin(editions, id),
+		read: pin => ({ name: pin.name, limit: String(pin.limit || "") }),
+		write(pin, values, editions) {
+			const limit = parseLimit(pin, values);
+			if (!limit !== !pin.limit) setRarity(editions, pin, limit > 0);
+			Object.assign(pin, { name: values.name, limit });
+		},
 	});
+	const drawFields = () => drawPinFields(editor, trading, { id, placeholder: motifName(edition), limitHint: words.pinLimitHint });
+	return { draw: () => editor.draw(drawFields) };
+}
+
+/** @param {Trading} trading @param {Edition} edition */
+export function placeForm(trading, { id }) {
+	const formID = `edition-${id}`;
+	const editor = partEditor(trading.board, {
+		name: formID,
+		labels: { name: words.name, limit: words.limit, ...dayLabels },
+		picture: trading.pictures.of(itemOf({ id })),
+		find: editions => findPin(editions, id),
+		read: ({ name, limit, firstDay, lastDay }) => ({ name, limit: String(limit || ""), firstDay, lastDay }),
+		write(place, values, editions) {
+			const { name } = values;
+			if (sameName(name, "")) throw new FieldErrors({ name: words.noName });
+			const taken = name !== place.name && editions.places.some(other => other !== place && sameName(other.name, name));
+			if (taken) throw new FieldErrors({ name: words.takenName });
+			Object.assign(place, { name, limit: parseLimit(place, values) }, parseDays(formID, values));
+		},
+	});
+	const drawFields = () => [drawPinFields(editor, trading, { id, limitHint: words.placeLimitHint }), drawDays(editor, words.placeDaysHint)];
+	return { draw: () => editor.draw(drawFields) };
+}
+
+/** @param {Board} board @param {number} number */
+export function seriesForm(board, number) {
+	const formID = `series-${number}`;
+	const editor = partEditor(board, {
+		name: formID,
+		labels: { name: words.name, ...dayLabels },
+		find: editions => editions.series.find(series => series.number === number),
+		read: ({ name, firstDay, lastDay }) => ({ name, firstDay, lastDay }),
+		write: (series, values) => Object.assign(series, { name: values.name }, parseDays(formID, values)),
+	});
+	const drawFields = () => [
+		editor.field("name", { ...nameInput, placeholder: words.seriesNumber({ n: number }) }),
+		drawDays(editor, words.seriesDaysHint),
+	];
+	return { draw: () => editor.draw(drawFields) };
 }
 
 /** Sets the limit of every rare pin. @param {Board} board */
-export const attendeesForm = board => form(board, { name: "trading-attendees", fields: { attendees: countField(words.attendees, words.attendeesHint) }, saveLabel: words.setLimits }, {
-	find: editions => editions,
-	read: editions => ({ attendees: String(expectedAttendees(editions)) }),
-	write(editions, values) {
-		const limit = Math.max(Math.floor(countIn(values, "attendees") / attendeesPerRareCopy), 1);
-		for (const pin of packPins(editions)) pin.limit &&= limit;
-	},
-});
+export function attendeesForm(board) {
+	const editor = partEditor(board, {
+		name: "trading-attendees",
+		labels: { attendees: words.attendees },
+		find: editions => editions,
+		read: editions => ({ attendees: String(expectedAttendees(editions)) }),
+		write(editions, values) {
+			const limit = Math.max(Math.floor(countIn(values, "attendees") / attendeesPerRareCopy), 1);
+			for (const pin of packPins(editions)) pin.limit &&= limit;
+		},
+	});
+	const drawFields = () => editor.field("attendees", { ...countInput, hint: words.attendeesHint });
+	return { draw: () => editor.draw(drawFields, { saveLabel: words.setLimits, saveClass: "" }) }; // adding a place is the main action
+}
 
 /** @param {Board} board */
 export function packsForm(board) {
-	const max = { packSize: 9, waitingPacks: 99, packsPerDay: 99 }, names = /** @type {(keyof typeof max)[]} */ (Object.keys(max));
-	const fields = Object.fromEntries(names.map(name => [name, countField(words[name])]));
-	const layout = [make("p", { className: "quiet" }, words.packsHint), make("div", { className: "field-row" }, ...names.map(name => fields[name].element))];
-	return form(board, { name: "trading-packs", fields, layout, saveLabel: words.savePacks }, {
+	const max = { packSize: 9, waitingPacks: 99, packsPerDay: 99 };
+	const names = /** @type {(keyof typeof max)[]} */ (Object.keys(max));
+	const editor = partEditor(board, {
+		name: "trading-packs",
+		labels: Object.fromEntries(names.map(name => [name, words[name]])),
 		find: editions => editions,
 		read: editions => Object.fromEntries(names.map(name => [name, String(editions[name])])),
-		write: (editions, values) => names.forEach(name => editions[name] = countIn(values, name, max[name])),
+		write(editions, values) {
+			for (const name of names) editions[name] = countIn(values, name, max[name]);
+		},
 	});
+	const drawFields = () => [
+		h("p", { className: "quiet" }, words.packsHint),
+		h("div", { className: "field-row" }, names.map(name => editor.field(name, countInput))),
+	];
+	return { draw: () => editor.draw(drawFields, { saveLabel: words.savePacks }) };
 }
