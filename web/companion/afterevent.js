@@ -1,10 +1,11 @@
 /** What the page shows instead of an account once an event is over: its keepsake, or that there is none. */
 
 import { fetchBrand, refreshBrand, showBrand } from "../lib/brand.js";
-import { button, make } from "../lib/dom.js";
 import { checkEvent } from "../lib/event.js";
 import { KnownPin, SoftwarePin } from "../lib/pin.js";
 import { openArea } from "../lib/store.js";
+import { button } from "../lib/ui/action.js";
+import { h } from "../lib/ui/draw.js";
 import words from "../words/keepsake.js";
 import { hasCode } from "./model/address.js";
 import { deleteKeepsake, isEmptied, keepsakesIn, ownKeepsake, restorePins } from "./model/keepsakes.js";
@@ -20,8 +21,10 @@ import { announce, screen } from "./view/screen.js";
  * @typedef {Awaited<ReturnType<typeof import("../lib/event.js").eventState>>} EventState
  */
 
-/** The sessionStorage keys for a tab that signs in although the event is finished, and for confirming a deletion. */
-const signInFlag = "pinfold sign in after finish", deletedFlag = "pinfold keepsake deleted";
+/** The sessionStorage key for a tab that signs in although the event is finished. */
+const signInFlag = "pinfold sign in after finish";
+/** The sessionStorage key that makes the next page load confirm a deletion. */
+const deletedFlag = "pinfold keepsake deleted";
 
 /** Loads the page of the current event. @returns {Promise<never>} */
 const goHome = () => new Promise(() => {
@@ -29,9 +32,13 @@ const goHome = () => new Promise(() => {
 	location.reload();
 });
 
-/** Shows the stored look, and completes it while the gateway still serves this event. @param {Keepsake} keepsake @param {Visit} visit @param {boolean} own */
+/**
+ * Shows the stored look, and completes it while the gateway still serves this event.
+ * @param {Keepsake} keepsake @param {Visit} visit @param {boolean} own
+ */
 async function showLook(keepsake, { store }, own) {
-	const { look, complete } = await loadLook(), held = store.state.awards?.backgrounds ?? [];
+	const { look, complete } = await loadLook();
+	const held = store.state.awards?.backgrounds ?? [];
 	showBrand(look ?? { name: keepsake.event, collectibles: held.map(({ background: id }) => ({ id, en: id, ja: "", fr: "" })) });
 	if (own) checkEvent().then(async reached => {
 		if (!reached || complete) return;
@@ -41,9 +48,20 @@ async function showLook(keepsake, { store }, own) {
 	}).catch(console.warn);
 }
 
-/** Shows a keepsake until the page reloads. @param {Keepsake} keepsake @param {EventState} event @param {boolean} linked whether a link opened it @returns {Promise<never>} */
-async function openKeepsake(keepsake, event, linked) {
-	const { area, wearer } = keepsake, archived = event.archives.includes(area);
+/** @param {Keepsake} keepsake @param {EventState} event */
+function whyReadOnly({ area }, event) {
+	if (area === event.area) return "unreachable";
+	if (!event.archives.includes(area)) return "earlier";
+	return event.finished ? "finished" : "reopened";
+}
+
+/**
+ * Shows a keepsake until the page reloads.
+ * @param {Keepsake} keepsake @param {EventState} event @param {{ linked: boolean }} how whether a link opened it @returns {Promise<never>}
+ */
+async function openKeepsake(keepsake, event, { linked }) {
+	const { area, wearer } = keepsake;
+	const archived = event.archives.includes(area);
 	openArea(area);
 	const pin = await SoftwarePin.named(keepsake.pin.name) ?? /** @type {import("../lib/pin.js").Pin} */ (new KnownPin(keepsake.pin)); // a hardware pin is not needed
 	const visit = await Visit.keepsake(pin);
@@ -59,7 +77,7 @@ async function openKeepsake(keepsake, event, linked) {
 		if (event.finished) sessionStorage.setItem(signInFlag, "yes");
 		await goHome();
 	}
-	const why = area === event.area ? "unreachable" : !archived ? "earlier" : event.finished ? "finished" : "reopened";
+	const why = whyReadOnly(keepsake, event);
 	startRouter(visit, () => keepsakeHome(visit, { why, back: linked, remove, signIn: archived ? signIn : undefined }));
 	document.addEventListener("visibilitychange", async () => { // another tab may have deleted it
 		if (!document.hidden && !(await keepsakesIn(area)).some(other => other.wearer === wearer)) location.reload();
@@ -70,8 +88,17 @@ async function openKeepsake(keepsake, event, linked) {
 /** Says that the event is finished and this browser has no copy. It resolves if the person wants to sign in anyway. @returns {Promise<void>} */
 const noCopy = () => new Promise(resolve => {
 	void checkEvent().then(reached => reached && refreshBrand());
-	screen(make("h1", {}, words.why.finished[0]), make("p", {}, words.noCopy), make("p", {}, words.noCopyHelp), earlierContacts(),
-		button(words.serverData, () => resolve(sessionStorage.setItem(signInFlag, "yes"))));
+	function signIn() {
+		sessionStorage.setItem(signInFlag, "yes");
+		resolve();
+	}
+	screen(() => [
+		h("h1", {}, words.why.finished[0]),
+		h("p", {}, words.noCopy),
+		h("p", {}, words.noCopyHelp),
+		earlierContacts(),
+		button(words.serverData, { run: signIn }),
+	]);
 });
 
 /**
@@ -80,9 +107,10 @@ const noCopy = () => new Promise(resolve => {
  */
 export async function afterEvent(event, asked, signedIn) {
 	if (asked) {
-		const [area, wearer] = asked.split("-"), deleted = sessionStorage.getItem(deletedFlag);
+		const [area, wearer] = asked.split("-");
+		const deleted = sessionStorage.getItem(deletedFlag);
 		const keepsake = (await keepsakesIn(Number(area) || 0)).find(other => other.wearer === wearer);
-		if (keepsake) return openKeepsake(keepsake, event, true);
+		if (keepsake) return openKeepsake(keepsake, event, { linked: true });
 		sessionStorage.removeItem(deletedFlag);
 		await announce(deleted ? words.removed : words.missing, deleted ? words.removedMeans : words.noCopyHelp);
 		return goHome();
@@ -91,6 +119,6 @@ export async function afterEvent(event, asked, signedIn) {
 	if (signedIn && !await isEmptied(event.area, signedIn)) return; // the session's end will archive its copy
 	if (hasCode()) await checkEvent(); // it may be an invitation to the next event
 	const keepsake = await ownKeepsake(event.archives);
-	if (keepsake) return openKeepsake(keepsake, event, false);
+	if (keepsake) return openKeepsake(keepsake, event, { linked: false });
 	if (event.finished && !signedIn) await noCopy();
 }

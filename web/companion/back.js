@@ -1,6 +1,6 @@
 /** Makes Back close a dialog. Each open dialog has one history entry, which is left again when the dialog closes in another way. */
 
-import { watchDialogs } from "../lib/dom.js";
+import { watchDialogs } from "../lib/ui/dialog.js";
 
 /** How long to wait for history.go, which does nothing if the browser has dropped the earlier entry. */
 const returnTimeoutMs = 3_000;

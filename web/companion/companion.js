@@ -7,7 +7,7 @@ import { closeDialogsOnBack } from "./back.js";
 import { fetchViews } from "./loadviews.js";
 import { hasCode, hasOffer, signCode, takeOffer } from "./model/address.js";
 import { pinInUse, run } from "./session.js";
-import { clearProblems, find, problem } from "./view/screen.js";
+import { clearProblems, find, mountMessages, problem } from "./view/screen.js";
 
 /** Reports whether a reload would lose nothing, such as typed text or a Bluetooth link. */
 function canReload() {
@@ -15,10 +15,11 @@ function canReload() {
 	return !["#me", "#friends", "#design", "#recap", "#wear"].includes(location.hash.split("/")[0]) && !(pinInUse instanceof BluetoothPin) && !document.querySelector("dialog, [data-unsaved]");
 }
 
-addEventListener("problem", event => problem(/** @type {CustomEvent} */ (event).detail, event.target));
-addEventListener("click", event => { if (event.target instanceof Element && event.target.closest("button")) clearProblems(); }, { capture: true });
+addEventListener("problem", event => problem(/** @type {CustomEvent} */ (event).detail));
+addEventListener("click", event => { if (event.target instanceof Element && event.target.closest("button:not(#problem *)")) clearProblems(); }, { capture: true });
 addEventListener("hashchange", () => { if (hasCode() || (hasOffer() || signCode(location.hash)) && find("header").hidden) location.reload(); });
 
+mountMessages();
 takeOffer();
 closeDialogsOnBack();
 setTitle("");

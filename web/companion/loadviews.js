@@ -1,8 +1,9 @@
 /** Loads views.js, which is a separate download so that an invitation opens quickly on a slow network. */
 
 import { call, persist, sleep } from "../lib/api.js";
-import { make } from "../lib/dom.js";
+import { h } from "../lib/ui/draw.js";
 import words from "../words/companion.js";
+import { retryStatus } from "./view/connection.js";
 import { announce, screen } from "./view/screen.js";
 
 /** The sessionStorage key that limits automatic reloads to one. */
@@ -25,9 +26,9 @@ export async function loadViews() {
 		return views;
 	}
 	if (sessionStorage.getItem(reloadedFlag)) await announce(words.problemTitle, words.unavailable, words.retry);
-	const status = make("p", { role: "status" });
-	screen(make("h1", {}, words.signingIn), status);
-	await persist(() => call("GetGames"), { failed: () => { status.textContent = words.needsConnection; } }).catch(() => {});
+	const status = retryStatus();
+	screen(() => [h("h1", {}, words.signingIn), status.draw()]);
+	await persist(() => call("GetGames"), { failed: status.failed }).catch(() => {});
 	await Promise.race([navigator.serviceWorker?.ready, sleep(workerTimeoutMs)]);
 	sessionStorage.setItem(reloadedFlag, "yes");
 	location.reload();

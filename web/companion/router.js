@@ -1,7 +1,7 @@
-/** Shows the view that the address names, and renders it whenever the store changes. */
+/** Shows the view that the address names, and redraws it whenever the store changes. */
 
 import { setTitle } from "../lib/brand.js";
-import { make } from "../lib/dom.js";
+import { drawNow, focus, h, mount, redraw, withProps } from "../lib/ui/draw.js";
 import words from "../words/companion.js";
 import { hasCode, hasOffer, signCode } from "./model/address.js";
 import { keepLook } from "./model/look.js";
@@ -35,7 +35,7 @@ import { wearPin } from "./view/wear.js";
 /** @type {Screens} */
 const liveScreens = { tap, friends, trade, awards, steps, me, connect, scan, design, recap, wear: wearPin };
 const tabs = /** @type {const} */ (["tap", "friends", "trade", "awards", "steps", "me"]);
-/** How often the open view is rendered without a change, for the parts that depend on the time. */
+/** How often the open view is redrawn without a change, for the parts that depend on the time. */
 const tickMs = 5_000;
 
 /** The screen that a view belongs to. @param {string} name */
@@ -61,42 +61,53 @@ export function startRouter(visit, keepsakeHome) {
 		const view = views[name] = create(visit);
 		for (const page of view.pages ?? []) views[`${name}/${page.name}`] = page;
 	}
-	const links = Object.fromEntries(tabs.map(name => [name, make("a", { href: `#${name}` }, words.views[name])]));
+	/** Each is called after every change, like a view's update. */
 	const overlays = visit.finished ? [] : [tradeNews(visit), notifications(visit), celebrations(visit), restrictionNews(visit), complaintNews(visit), announcementCard(visit)];
 	if (!visit.finished) keepLook(visit);
-	let current = route(visit, views), opened = new AbortController();
+	/** The views that have been shown. A hidden view stays as it was last drawn. @type {Map<string, ReturnType<View["draw"]>>} */
+	const drawn = new Map();
+	let current = route(visit, views);
+	let opened = new AbortController();
+	let hadAlbum = trading.hasAlbum;
 
-	function render() {
+	function drawViews() {
+		if (!signal.aborted) drawn.set(current, views[current].draw());
+		return Array.from(drawn, ([name, element]) => withProps(element, { key: name, hidden: name !== current }));
+	}
+
+	/** Whether a change of the account or of trading has opened or closed the screen in the address. */
+	function isRerouted() {
+		const tradingChanged = hadAlbum !== trading.hasAlbum;
+		hadAlbum = trading.hasAlbum;
+		if (["steps", "scan"].includes(current)) return route(visit, views) === "tap";
+		return tradingChanged && current !== "connect" && route(visit, views) !== current;
+	}
+
+	function update() {
 		if (document.hidden) return;
-		if (["steps", "scan"].includes(current) && route(visit, views) === "tap") return show(); // the account has no step counter, or is suspended
-		if (links.trade.hidden === trading.hasAlbum) { // trading was turned on or off, or has just loaded
-			links.trade.hidden = !trading.hasAlbum;
-			if (current !== "connect" && route(visit, views) !== current) return show();
-		}
-		links.trade.toggleAttribute("data-badge", !visit.finished && trading.packs + trading.received.length + trading.news.length > 0);
-		links.steps.hidden = !countsSteps(visit);
-		links.tap.toggleAttribute("data-badge", !visit.finished && !!visit.taps?.state.received.length);
-		views[current].render();
+		if (isRerouted()) return show();
+		views[current].update?.();
 		for (const overlay of overlays) overlay();
+		redraw();
 	}
 
 	/** @returns {void} */
 	function show() {
-		opened.abort();
 		const from = current;
-		[current, opened] = [route(visit, views), new AbortController()];
+		opened.abort();
+		opened = new AbortController();
+		current = route(visit, views);
 		if (current !== screenOf(current) && !history.state) history.replaceState({ from }, "");
-		for (const [name, { element }] of Object.entries(views)) element.hidden = name !== current;
-		for (const name of tabs) links[name].ariaCurrent = name === screenOf(current) ? "page" : null;
 		setTitle(views[current].title ?? words.views[screenOf(current)]);
 		if (!document.hidden) views[current].open?.(opened.signal);
-		render();
+		drawNow(); // the overlays depend on which screen is visible
+		update();
 	}
 
 	/** Focuses the heading of a page, or the row of the page that was left. @param {string} from */
 	function moveFocus(from) {
-		const selector = current !== screenOf(current) ? "h1" : from !== current && screenOf(from) === current ? `a[href="#${from}"]` : "";
-		if (selector) /** @type {HTMLElement | null} */ (views[current].element.querySelector(selector))?.focus();
+		if (current !== screenOf(current)) focus("main h1");
+		else if (from !== current && screenOf(from) === current) focus(`main a[href="#${from}"]`);
 	}
 
 	addEventListener("hashchange", () => {
@@ -109,17 +120,33 @@ export function startRouter(visit, keepsakeHome) {
 		moveFocus(from);
 	}, { signal });
 	document.addEventListener("visibilitychange", show, { signal });
-	store.addEventListener("change", render, { signal });
-	addEventListener("brand", render, { signal });
-	const tick = setInterval(render, tickMs);
+	store.addEventListener("change", update, { signal });
+	addEventListener("brand", update, { signal });
+	const tick = setInterval(update, tickMs);
 	signal.addEventListener("abort", () => {
 		clearInterval(tick);
 		opened.abort();
+		redraw();
 	});
 
-	find("nav").replaceChildren(...tabs.filter(name => name in screens).map(name => links[name]));
-	find("main").replaceChildren(...Object.values(views).map(view => view.element));
 	find("header").hidden = false;
+	mount(find("nav"), () => tabs.filter(name => name in screens).map(name => drawTab(visit, name, screenOf(current))));
+	mount(find("main"), drawViews);
 	scrollTo(0, 0);
 	show();
 }
+
+/** Whether something on a tab waits for the wearer. @param {Visit} visit @param {typeof tabs[number]} name */
+function hasNews({ finished, taps, trading }, name) {
+	if (finished) return false;
+	if (name === "trade") return trading.packs + trading.received.length + trading.news.length > 0;
+	return name === "tap" && !!taps?.state.received.length;
+}
+
+/** @param {Visit} visit @param {typeof tabs[number]} name @param {string} current */
+const drawTab = (visit, name, current) => h("a", {
+	href: `#${name}`,
+	hidden: name === "trade" && !visit.trading.hasAlbum || name === "steps" && !countsSteps(visit),
+	ariaCurrent: name === current ? "page" : undefined,
+	"data-badge": hasNews(visit, name) ? "" : undefined,
+}, words.views[name]);

@@ -4,9 +4,9 @@ import { Refused } from "../lib/api.js";
 import { App, isLost, isRetired } from "../lib/app.js";
 import { BluetoothPin } from "../lib/bluetooth.js";
 import { refreshBrand } from "../lib/brand.js";
-import { make } from "../lib/dom.js";
 import { checkEvent, eventState } from "../lib/event.js";
 import { SoftwarePin } from "../lib/pin.js";
+import { h } from "../lib/ui/draw.js";
 import words from "../words/companion.js";
 import { loadViews } from "./loadviews.js";
 import { clearHash, hasCode, holdOffer, holdSign, resumeOffer } from "./model/address.js";
@@ -56,15 +56,25 @@ async function replaceLost(visit) {
 		await phone.forget();
 	}
 	const { rights } = await loadViews();
-	const next = await new Promise(resolve => screen(make("h1", {}, words.lostNow), make("p", {}, words.lostNext), pinForm(resolve), emailLinkButton(resolve), rights(visit)));
+	const next = await new Promise(resolve => screen(() => [
+		h("h1", {}, words.lostNow),
+		h("p", {}, words.lostNext),
+		pinForm(resolve),
+		emailLinkButton(resolve),
+		rights(visit),
+	]));
 	return switchTo(visit, next, true);
 }
 
-/** Shows a signed-in pin's account until the visit ends, and returns the pin to continue with. @param {Pin} pin @param {App} app @returns {Promise<Pin>} */
+/**
+ * Shows a signed-in pin's account until the visit ends, and returns the pin to continue with.
+ * @param {Pin} pin @param {App} app @returns {Promise<Pin>}
+ */
 async function showAccount(pin, app) {
 	const views = await loadViews();
 	await views.takeOver(pin, pin instanceof SoftwarePin ? pin : await pin.phonePin());
-	const visit = await views.Visit.of(pin, app), { signal } = visit;
+	const visit = await views.Visit.of(pin, app);
+	const { signal } = visit;
 	async function showViews() {
 		await views.firstRun(visit);
 		if (!signal.aborted) await resumeOffer();
@@ -84,10 +94,12 @@ async function showAccount(pin, app) {
 
 /** Signs in, which does not wait for the download of the views, and then shows the account. @param {Pin} pin @returns {Promise<Pin>} */
 async function openAccount(pin) {
-	const app = await App.of(pin), signedIn = !!app.wearer, closed = new AbortController();
+	const app = await App.of(pin);
+	const signedIn = !!app.wearer;
+	const closed = new AbortController();
 	try {
 		reportConnection(app, closed.signal);
-		if (!signedIn) screen(make("h1", {}, words.signingIn), pin instanceof BluetoothPin && device(pin));
+		if (!signedIn) screen(() => [h("h1", {}, words.signingIn), pin instanceof BluetoothPin && device(pin)]);
 		await app.enter({ show: await digitsScreen(pin) });
 		if (!signedIn) await pin.takeUp(); // a stored session proves nothing: an old tab's pin may have been retired
 		if (hasCode()) clearHash();
@@ -99,7 +111,8 @@ async function openAccount(pin) {
 
 /** Stops using a pin that cannot open an account, and returns another stored pin, if there is one. @param {Pin} pin @param {Refused} error */
 async function abandon(pin, error) {
-	const redeeming = hasCode(), retired = error.reason === "RETIRED_PIN";
+	const redeeming = hasCode();
+	const retired = error.reason === "RETIRED_PIN";
 	const badCode = ["CODE_SPENT", "INVITATION_CANCELLED"].includes(error.reason) || !!error.metadata.poster;
 	if (redeeming) clearHash();
 	if (retired) await pin.show(); // a hardware pin then displays that it is retired
@@ -112,7 +125,8 @@ async function abandon(pin, error) {
 
 /** Shows a keepsake or says that the event is finished, if either applies. It returns only if the page should open an account instead. */
 async function showEnd() {
-	const event = await eventState(), asked = new URLSearchParams(location.search).get("keepsake");
+	const event = await eventState();
+	const asked = new URLSearchParams(location.search).get("keepsake");
 	const over = event.finished || event.archives.length > 0 && !pinInUse && !hasCode();
 	const wearer = over && pinInUse ? (await App.of(pinInUse)).wearer : undefined;
 	if (asked || over && (!wearer || event.archives.length > 0)) await (await loadViews()).afterEvent(event, asked, wearer);
@@ -128,7 +142,9 @@ async function runVisits() {
 	if (!pinInUse && navigator.serviceWorker?.controller) void refreshBrand(); // the offline copy may be of an earlier event
 	if (hasCode()) {
 		const current = pinInUse;
-		({ pin: pinInUse, notice = "" } = await openCode(location.hash, current));
+		const opened = await openCode(location.hash, current);
+		pinInUse = opened.pin;
+		notice = opened.notice ?? "";
 		if (pinInUse === current) clearHash();
 	}
 	for (;;) {
@@ -138,9 +154,11 @@ async function runVisits() {
 			pinInUse = await openAccount(pin);
 		} catch (error) {
 			if (!(error instanceof Refused)) throw error;
-			if (unusable.includes(error.reason) || error.metadata.poster) [pinInUse, notice] = [await abandon(pin, error), describe(error)];
-			else if (error.reason !== "SESSION_ENDED") throw error;
-			else {
+			if (unusable.includes(error.reason) || error.metadata.poster) {
+				pinInUse = await abandon(pin, error);
+				notice = describe(error);
+			} else {
+				if (error.reason !== "SESSION_ENDED") throw error;
 				await showEnd();
 				if (!await isRetired(pin)) await announce(words.ended, words.endedMeans, words.signIn);
 			}

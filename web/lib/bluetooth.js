@@ -3,11 +3,12 @@
 import words from "../words/companion.js";
 import { Pauses, Refused, call, sleep } from "./api.js";
 import { equal, join, number, toHex, toText } from "./bytes.js";
-import { ask, make } from "./dom.js";
 import { MEDALS } from "./medals.js";
 import { KnownPin, ofWindow } from "./pin.js";
 import { digits, pinOf, readProof, verify } from "./statement.js";
 import { change } from "./store.js";
+import { ask } from "./ui/dialog.js";
+import { h, redraw } from "./ui/draw.js";
 import { fieldsOf, message, varint } from "./wire.js";
 
 /**
@@ -124,6 +125,29 @@ const timeOf = ({ timeMs, zone }) => message(Number(timeMs), zigzag(zone?.offset
 const faceOf = ({ friends, medal, background, backgrounds, nextBackground: next, nextMedal, today, stepGoal, backgroundName, thresholds }) => message(
 	friends, medalOf(medal), background, backgrounds, next?.background, next?.friendsMore, medalOf(nextMedal?.medal), nextMedal?.friendsMore,
 	today?.steps, Date.parse(today?.day) / 86_400_000, stepGoal, drawable(backgroundName), drawable(next?.name), thresholds?.friendsPerBackground);
+
+/** A dialog that asks for a press on the pin, with the digits that the pin displays. */
+function pressPrompt() {
+	let digits = "";
+	/** @type {HTMLDialogElement | null} */
+	let dialog = null;
+
+	/** @param {HTMLElement} heading */
+	function onmount(heading) {
+		dialog = heading.closest("dialog");
+	}
+
+	const content = () => h("h2", { onmount }, `${digits.slice(0, 3)} ${digits.slice(3)}`);
+	return {
+		/** @param {string} displayed */
+		show(displayed) {
+			digits = displayed;
+			if (dialog?.open) redraw();
+			else void ask({ title: words.press, content, cancel: words.close });
+		},
+		hide: () => dialog?.close(),
+	};
+}
 
 /**
  * A pin on the other end of Bluetooth. While the page is open its link comes back by itself.
@@ -258,13 +282,11 @@ export class BluetoothPin extends KnownPin {
 		if (this.#bonding) return;
 		this.#bonding = new AbortController();
 		const signal = AbortSignal.any([this.#bonding.signal, this.#over.signal]);
-		const shown = make("h2"), hide = () => shown.closest("dialog")?.close(), hideIfLost = () => this.near || hide();
+		const prompt = pressPrompt();
+		const hideIfLost = () => this.near || prompt.hide();
 		this.addEventListener("link", hideIfLost); // without a link, the pin may show another phone's prompt
 		try {
-			await this.#prove(crypto.getRandomValues(new Uint8Array(32)), signal, digits => {
-				shown.textContent = `${digits.slice(0, 3)} ${digits.slice(3)}`;
-				if (!shown.isConnected) void ask(words.press, [], {}, words.close, shown);
-			}).finally(hide);
+			await this.#prove(crypto.getRandomValues(new Uint8Array(32)), signal, prompt.show).finally(prompt.hide);
 			const { 2: responded, 3: clockSet } = await this.#tell(HELLO);
 			if (responded) await this.#update(clockSet); // otherwise the next connection does it
 		} catch (detail) {

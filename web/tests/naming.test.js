@@ -3,6 +3,7 @@
 import { syncNaming } from "../companion/model/naming.js";
 import { cardEditor } from "../companion/view/card.js";
 import { Refused } from "../lib/api.js";
+import { drawNow, mount } from "../lib/ui/draw.js";
 import { equal } from "./harness.js";
 import { a, gateway, hide, modelTest } from "./model.js";
 import { until } from "./tab.js";
@@ -104,11 +105,15 @@ modelTest("an older gateway gets the card without the choice, and a newer one ge
 /** Opens the editor on a card, presses the boxes that start with the labels, and returns the request that Save queues. */
 function edit(card, labels = [], meanwhile = () => {}) {
 	let request;
-	const { element, render } = cardEditor({ store: a.store, outbox: Object.assign(new EventTarget(), { get() {}, status: () => "saved", put: made => ({ request } = made) }) });
-	arrive(card); render();
-	document.body.replaceChildren(element);
-	for (const label of labels) Array.from(element.querySelectorAll(".box")).find(box => box.textContent.trim().startsWith(label)).click();
-	meanwhile(); render();
+	const { draw, update } = cardEditor({ store: a.store, outbox: Object.assign(new EventTarget(), { get() {}, status: () => "saved", put: made => ({ request } = made) }) });
+	arrive(card); update();
+	mount(document.body, draw);
+	const element = document.querySelector("form");
+	for (const label of labels) {
+		Array.from(element.querySelectorAll(".box")).find(box => box.textContent.trim().startsWith(label)).click();
+		drawNow();
+	}
+	meanwhile(); update();
 	element.dispatchEvent(new Event("submit"));
 	return request;
 }

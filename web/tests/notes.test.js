@@ -4,9 +4,10 @@ import { mergeNotes } from "../companion/model/notes.js";
 import { setNote } from "../companion/model/outbox.js";
 import { Visit } from "../companion/model/visit.js";
 import { findPerson, waitingPeople } from "../companion/model/waiting.js";
-import { noteField } from "../companion/view/contact.js";
+import { noteField } from "../companion/view/note.js";
 import { Refused } from "../lib/api.js";
 import { change } from "../lib/store.js";
+import { drawNow, mount } from "../lib/ui/draw.js";
 import { equal, test } from "./harness.js";
 import { a, b, gateway, modelTest, newTab } from "./model.js";
 import { pin, until } from "./tab.js";
@@ -25,13 +26,21 @@ const noteTest = (name, body) => modelTest(name, () => {
 	return body();
 });
 
+/** Draws a note field that follows a tab's store. */
+function mountField(tab, id) {
+	const visit = { ...tab, finished: false, note: Visit.prototype.note };
+	const container = document.body.appendChild(document.createElement("div"));
+	mount(container, () => {
+		const person = findPerson(visit, id);
+		return person && noteField({ visit, person, layout: ({ input }) => input });
+	});
+	tab.store.addEventListener("change", drawNow);
+	return { input: container.querySelector("textarea") };
+}
+
 /** Enters text in a tab's note field. */
 const type = (tab, text, id = "f") => {
-	const visit = { ...tab, finished: false, note: Visit.prototype.note }, field = tab.field ??= noteField(visit);
-	const render = () => { const person = findPerson(visit, id); if (person) field.update(person); };
-	document.body.append(field.input);
-	tab.store.addEventListener("change", render);
-	render();
+	const field = tab.field ??= mountField(tab, id);
 	field.input.focus();
 	field.input.value = text;
 	for (const name of ["input", "change"]) field.input.dispatchEvent(new Event(name));

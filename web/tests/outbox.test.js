@@ -4,6 +4,7 @@ import { Outbox, setNote } from "../companion/model/outbox.js";
 import { Store } from "../companion/model/store.js";
 import { cardEditor } from "../companion/view/card.js";
 import { change } from "../lib/store.js";
+import { mount } from "../lib/ui/draw.js";
 import { equal, test } from "./harness.js";
 import { a, advance, b, failWrites, gateway, hide, modelTest, newTab, waiting } from "./model.js";
 import { app, pin, until } from "./tab.js";
@@ -120,12 +121,14 @@ test("an edit starts after a card is confirmed, but before that card has left th
 	const call = async (_, { card, replaces }) => ({ card, version: String(Number(replaces) + 1) });
 	const app = Object.assign(new EventTarget(), { wearer: "wearer", online: true, call }), pin = { id: "pin" };
 	const store = new Store(app, pin), outbox = new Outbox(app, pin, store, new AbortController().signal);
-	const { element, render } = cardEditor({ store, outbox });
+	const { draw, update } = cardEditor({ store, outbox });
 	store.set({ card: { card: {}, version: "1" } });
-	render();
+	update();
+	mount(document.body, draw);
+	const element = document.querySelector("form");
 	await new Promise(resolve => {
 		store.addEventListener("change", () => {
-			render();
+			update();
 			if (store.state.card.version !== "2") return;
 			if (outbox.get("SetCard")) element.dispatchEvent(new Event("input"));
 			else resolve();

@@ -5,11 +5,12 @@ import { albumPages, bestSwap, entriesOf } from "../companion/model/editions.js"
 import { loadLook, saveLook } from "../companion/model/look.js";
 import { Signs } from "../companion/model/signs.js";
 import { Trading } from "../companion/model/trading.js";
-import { tradeCards } from "../companion/view/trade-offers.js";
+import { offerCard, tradeCards } from "../companion/view/trade-offers.js";
 import { naming } from "../companion/view/trade-pin.js";
 import { Refused } from "../lib/api.js";
 import { showBrand } from "../lib/brand.js";
 import { pictureIn } from "../lib/enamel-picture.js";
+import { drawNow, mount } from "../lib/ui/draw.js";
 import words from "../words/trading.js";
 import { equal, test } from "./harness.js";
 import { a, modelTest } from "./model.js";
@@ -63,9 +64,11 @@ modelTest("lost responses, news and a restore", async () => {
 
 	trading.dismiss(trading.news);
 	await loseResponse();
-	trading.spares.set("", []);
+	app.call = async () => ({ friends: [{ wearer: "f" }], issued: {} });
+	trading.loadSpares();
+	await until(() => trading.spares.length);
 	await update(2, [], { packs: 0, nextPack: 3, trades: [trade(restored(5), 1)] });
-	equal([trading.packs, trading.spares.size, news()], [0, 0, []]);
+	equal([trading.packs, trading.spares.length, news()], [0, 0, []]);
 	await update(2, [], { trades: [trade(restored(5), 1), trade(restored(6), 2)] });
 	equal(news(), [restored(6)]);
 
@@ -97,18 +100,22 @@ modelTest("an offer that ends without a trade is reported once", async () => {
 });
 
 modelTest("a second Accept waits for the cards to settle, and asks about the last copy", async () => {
-	const { app, store } = a, trading = new Trading(app, store), cards = tradeCards({ app, store, trading }), accepted = [];
+	const { app, store } = a, trading = new Trading(app, store), visit = { app, store, trading }, accepted = [];
 	const offers = ["5", "6", "7"].map(id => ({ id, sender: "f", recipient: "w", copy: { edition: 202, number: Number(id) }, wanted: 201 }));
-	const accept = i => cards.element.querySelectorAll(".accept")[i];
+	let shown = offers;
+	const settled = () => until(() => !document.querySelector("[data-settling]"));
+	const accept = i => document.querySelectorAll(".accept")[i];
 	app.call = async (_, { offer }) => accepted.push(offer);
 	await store.update(() => store.set({ editions, holdings: holdings([201, 201], { offers }) }));
-	cards.render(offers.map(cards.open));
-	equal([accept(0).ariaDisabled, cards.element.querySelector("h2").textContent], [null, "A friend offers a swap"]);
+	mount(document.body, () => tradeCards({ visit, cards: shown.map(offer => offerCard(visit, offer)) }));
+	equal([accept(0).ariaDisabled, document.querySelector("h2").textContent], [null, "A friend offers a swap"]);
 	equal(naming(words.swapped, ""), ["Swapped with a friend!"]);
 
-	cards.render(offers.slice(1).map(cards.open));
-	accept(0).click();
-	await until(() => accept(0).ariaDisabled === "false");
+	await settled();
+	shown = offers.slice(1);
+	drawNow();
+	accept(0).dispatchEvent(new MouseEvent("click", { detail: 1, bubbles: true })); // a key would still press a button that has only moved
+	await settled();
 	equal(accepted, []);
 
 	accept(0).click();

@@ -23,7 +23,7 @@ const stamp = `(() => {
 		observer.disconnect();
 		requestAnimationFrame(() => { shownMs = now(); });
 	});
-	observer.observe(document.body, { childList: true, subtree: true });
+	observer.observe(document.body, { childList: true, characterData: true, subtree: true });
 	return true;
 })()`
 

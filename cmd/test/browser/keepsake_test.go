@@ -215,7 +215,7 @@ func TestCompanionKeepsake(t *testing.T) {
 	ana.Reload()
 	ana.shows(".collection .closing a", "Open my copy")
 	ana.screenshot("keepsake-closed")
-	ana.saves(".collection > .exports > button:nth-child(2)", `"Cleo`)
+	ana.saves(".collection > .exports > button:not(.act)", `"Cleo`)
 	ana.Click(".collection .closing [href*=keepsake]")
 	ana.sees("may have been switched off")
 	door.gateway.Store(at)
@@ -247,7 +247,7 @@ func TestCompanionKeepsake(t *testing.T) {
 		u.Open(door.URL)
 		u.hasContacts()
 	}
-	ana.saves(".collection > .exports > button:nth-child(2)", `"Cleo M.","Acme"`, `"'=Call on Monday"`)
+	ana.saves(".collection > .exports > button:not(.act)", `"Cleo M.","Acme"`, `"'=Call on Monday"`)
 	ana.screenshot("keepsake-friends")
 
 	t.Log("Signing in to the reopened event leaves the copy as it is")

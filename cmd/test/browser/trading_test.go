@@ -336,3 +336,68 @@ func TestCompanionTrading(t *testing.T) {
 	ana.ownsCopies(fox, 2)
 	ana.checkTrading("keepsake")
 }
+
+// pauseLongTimers postpones the page's new timers of 400 ms or more until resumeTimers(), so that a slow test still presses "at once".
+const pauseLongTimers = `(start => {
+	const resumed = Promise.withResolvers();
+	window.setTimeout = (work, ms, ...args) => start(ms >= 400 ? () => resumed.promise.then(() => work(...args)) : work, ms, ...args);
+	return window.resumeTimers = () => (resumed.resolve(), window.setTimeout = start);
+})(setTimeout)`
+
+// TestCompanionTradePresses presses on the Trade tab while a pack and an offer arrive.
+func TestCompanionTradePresses(t *testing.T) {
+	t.Parallel()
+	const fox = 101
+	v := startVenue(t)
+	v.editTrading(func(e *gatewayv1.Editions) {
+		e.SetOn(true)
+		onlyInPacks(fox)(e)
+	})
+	ana := v.attendee("en", "Ana Silva", "ana@example.org")
+	ben := v.attendee("en", "Ben", "ben@example.org")
+
+	t.Log("A pack arrives between the press and the release of Open pack")
+	ben.until(usable(`nav [href="#trade"][data-badge]`, "true"))
+	updates := ben.holdAll("WatchUpdates")
+	ben.goToFragment(fragmentOf(ana.scan()))
+	ben.press("connect")
+	ana.seesTrading("earned")
+	ben.showView("trade")
+	ben.seesTrading("packs({ n: 1 })")
+	ben.pressDown(usable(".packs .act", "true"))
+	updates.Release()
+	ben.seesTrading("packs({ n: 2 })")
+	ben.release()
+	ben.ownsCopies(fox, 3)
+	ben.tapOn(".reveal .done")
+
+	t.Log("A first offer puts Accept where the album was")
+	ana.showView("trade")
+	ben.showView("friends")
+	ben.tapOn(".collection .pinboard button")
+	give := func() {
+		ben.tapOn(".sheet .choose")
+		ben.tapOn(".compose + menu .send")
+		ben.until(`!document.querySelector(".compose") && document.querySelector(".sheet .withdraw")`)
+	}
+	give()
+	at := ana.locate(usable(".trading .accept", "true"))
+	underFinger := func(selector string) string {
+		return fmt.Sprintf(`document.elementFromPoint(%d, %d).closest(%q)`, at.X, at.Y, selector)
+	}
+	ben.tapOn(".sheet .withdraw")
+	ana.until(underFinger(".series"))
+	updates = ana.holdAll("WatchUpdates")
+	give()
+	ana.until(pauseLongTimers)
+	updates.Release()
+	ana.until(underFinger(".accept"))
+	ana.clickAt(at)
+	ana.until(`resumeTimers()`)
+	if evaluate[bool](ana.window, `!`+usable(".trading .accept", "true")) {
+		t.Fatal("a press that was meant for the album has accepted the offer")
+	}
+	ana.tapOn(".trading .decline")
+	ben.until(usable(".sheet .choose", "true"))
+	ana.ownsCopies(fox, 0)
+}

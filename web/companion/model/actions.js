@@ -4,6 +4,7 @@ import { App } from "../../lib/app.js";
 import { fromBase64 } from "../../lib/bytes.js";
 import { SoftwarePin } from "../../lib/pin.js";
 import { change } from "../../lib/store.js";
+import { Resource } from "../../lib/ui/resource.js";
 
 /** @import { Friend, Pair, SessionInfo } from "../../lib/messages.js" */
 /** @typedef {"MEDAL_BRONZE" | "MEDAL_SILVER" | "MEDAL_GOLD"} Medal */
@@ -17,6 +18,10 @@ export class Actions {
 	#store;
 	/** When each leaderboard was requested, and the wearer's score at that time. @type {Map<string, { atMs: number, score: number }>} */
 	#requested = new Map();
+	#leaderboards = {
+		standing: this.#leaderboard("standing", "GetStanding"),
+		stepsStanding: this.#leaderboard("stepsStanding", "GetStepsStanding"),
+	};
 
 	/** @param {App} app @param {import("../../lib/pin.js").Pin} pin @param {import("./store.js").Store} store */
 	constructor(app, pin, store) {
@@ -66,10 +71,20 @@ export class Actions {
 		const last = this.#requested.get(part);
 		if (!this.#app.online) this.#requested.clear();
 		if (!this.#app.online || last?.score === score && Math.abs(Date.now() - last.atMs) < leaderboardEveryMs) return;
-		const attempt = { atMs: Date.now(), score };
-		this.#requested.set(part, attempt);
-		this.#app.call(part === "standing" ? "GetStanding" : "GetStepsStanding", { neighbours: 3 })
-			.then(places => { if (this.#requested.get(part) === attempt) this.#store.set({ [part]: places }); }, () => {});
+		this.#requested.set(part, { atMs: Date.now(), score });
+		void this.#leaderboards[part].refresh();
+	}
+
+	/** A resource whose results are stored, for use offline. @param {string} part of the store @param {"GetStanding" | "GetStepsStanding"} method */
+	#leaderboard(part, method) {
+		const resource = new Resource(() => this.#app.call(method, { neighbours: 3 }));
+		let stored = resource.value;
+		resource.addEventListener("change", () => {
+			if (resource.value === stored) return;
+			stored = resource.value;
+			this.#store.set({ [part]: stored });
+		});
+		return resource;
 	}
 
 	/** Issues a code for the wearer's own account. @param {"device" | "recovery"} kind */

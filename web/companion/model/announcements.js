@@ -20,8 +20,8 @@ export const announcementsOf = store => store.state.announcements?.announcements
 /** Those that are not dismissed, newest first. @param {Store} store */
 export const unread = store => announcementsOf(store).filter(({ id }) => !store.state.readAnnouncements?.ids.includes(id));
 
-/** Dismisses all announcements that have arrived. @param {Store} store */
-export function dismissAll(store) {
-	const ids = unread(store).map(({ id }) => id);
+/** @param {Store} store @param {Announcement[]} [shown] by default, all unread announcements */
+export function dismissAll(store, shown = unread(store)) {
+	const ids = shown.map(({ id }) => id);
 	if (ids.length) store.set({ readAnnouncements: { ids: [...ids, ...store.state.readAnnouncements?.ids ?? []].slice(0, maxRemembered) } });
 }

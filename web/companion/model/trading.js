@@ -1,10 +1,11 @@
 /** The wearer's packs, offers and trades. The stream brings the result of each command to the store, and every command can be repeated. */
 
 import { Refused, persist, sleep } from "../../lib/api.js";
+import { Resource } from "../../lib/ui/resource.js";
 import { copyToGive, entriesOf, isOwned } from "./editions.js";
 
 /**
- * @import { Copy, Methods, Spares, TradeOffer } from "../../lib/messages.js"
+ * @import { Copy, ListSparesResponse, Methods, TradeOffer } from "../../lib/messages.js"
  * @import { Entry } from "./editions.js"
  * @import { State } from "./store.js"
  */
@@ -32,10 +33,8 @@ export class Trading {
 	#answered = new Map();
 	/** The wearer's offers that have left the holdings since takeEnded. @type {TradeOffer[]} */
 	#gone = [];
-	/** The last responses of ListSpares, by friend, or by "" for all friends. @type {Map<string, Spares[]>} */
-	spares = new Map();
-	/** How many copies of each limited edition exist, once that is loaded. @type {Map<number, number>} */
-	issued = new Map();
+	/** By friend, or by "" for all friends. @type {Map<string, Resource<ListSparesResponse>>} */
+	#spares = new Map();
 
 	/** @param {import("../../lib/app.js").App} app @param {import("./store.js").Store} store */
 	constructor(app, store) {
@@ -117,7 +116,7 @@ export class Trading {
 		let before = this.#store.state;
 		this.#store.addEventListener("change", () => {
 			const { holdings: was, position } = before, { holdings, seenTrades, position: now } = before = this.#store.state;
-			if (position?.epoch !== now?.epoch) for (const cache of [this.#requested, this.spares, this.issued]) cache.clear();
+			if (position?.epoch !== now?.epoch) for (const cache of [this.#requested, this.#spares]) cache.clear();
 			if (!holdings || holdings === was && seenTrades) return;
 			if (was?.nextPack && holdings.packs + holdings.nextPack > was.packs + was.nextPack) this.#earnedMs = Date.now();
 			const live = [...holdings.offers, ...holdings.trades].map(keyOf);
@@ -194,23 +193,35 @@ export class Trading {
 		shown.abort();
 	}
 
+	/** The loaded spares of all friends. */
+	get spares() {
+		return this.#spares.get("")?.value?.friends ?? [];
+	}
+
+	/** The spares that were loaded for one friend. @param {string} friend */
+	sparesOf(friend) {
+		return this.#spares.get(friend)?.value?.friends[0];
+	}
+
+	/** How many copies of a limited edition exist, once that is loaded. @param {number} edition */
+	issued(edition) {
+		return this.#spares.get("")?.value?.issued[edition];
+	}
+
 	/**
-	 * Loads the spares of one friend, or those of all and the counts of copies for "". It does so if the last response is old, or if the
+	 * Loads the spares of one friend, or else those of all and the counts of copies. It does so if the last response is old, or if the
 	 * wearer's pins or friends have changed. After a failure, that response stays.
-	 * @param {string} friend @param {boolean} opened whether their screen has just opened
+	 * @param {{ friend?: string, opened?: boolean }} [options] opened is whether their screen has just opened
 	 */
-	loadSpares(friend, opened) {
+	loadSpares({ friend = "", opened = false } = {}) {
 		if (this.barred) return;
 		if (!this.#app.online) return this.#requested.clear();
-		const last = this.#requested.get(friend), basis = JSON.stringify([this.#store.state.holdings?.copies, this.#store.friends.length]);
+		const last = this.#requested.get(friend);
+		const basis = JSON.stringify([this.#store.state.holdings?.copies, this.#store.friends.length]);
 		if (last?.basis === basis && Math.abs(Date.now() - last.atMs) < maxAgeMs[opened ? "opened" : "shown"]) return;
-		const attempt = { atMs: Date.now(), basis };
-		this.#requested.set(friend, attempt);
-		this.#app.call("TradingService/ListSpares", { friend }).then(({ friends, issued }) => {
-			if (this.#requested.get(friend) !== attempt) return;
-			this.spares.set(friend, friends);
-			if (!friend) this.issued = new Map(Object.entries(issued).map(([id, n]) => [Number(id), n]));
-			this.#store.notify();
-		}, () => {});
+		this.#requested.set(friend, { atMs: Date.now(), basis });
+		const spares = this.#spares.get(friend) ?? new Resource(() => this.#app.call("TradingService/ListSpares", { friend }));
+		this.#spares.set(friend, spares);
+		void spares.refresh();
 	}
 }

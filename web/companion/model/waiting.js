@@ -74,7 +74,7 @@ export function waitingPeople(visit) {
 		.sort((a, b) => (b.metMs || Number.MAX_SAFE_INTEGER) - (a.metMs || Number.MAX_SAFE_INTEGER));
 }
 
-/** Finds the person behind a Waiting.id, who may have become a friend. @param {Visit} visit @param {string} id @returns {Person | undefined} */
+/** Finds the person behind an idOf or a Waiting.id, who may have become a friend. @param {Visit} visit @param {string} id @returns {Person | undefined} */
 export function findPerson(visit, id) {
 	const owner = visit.taps?.owners[id] || visit.store.state.scans?.scans.find(scan => scannedID(scan) === id)?.wearer || id;
 	return waitingPeople(visit).find(one => one.id === id || one.wearer === owner) ?? visit.store.friends.find(friend => friend.wearer === owner);
@@ -90,8 +90,12 @@ export function everyone(visit) {
 	return [...merged, ...waiting];
 }
 
-/** The outbox's key for the note about a person. @param {Person} person */
-export const noteKey = person => isWaiting(person) ? person.wearer || person.id : person.wearer;
+/**
+ * Identifies a person in views, and their note in the outbox. It stays the same when a waiting person becomes a friend.
+ * It is a scannedID until the wearer is known, and findPerson follows that change.
+ * @param {Person} person
+ */
+export const idOf = person => isWaiting(person) ? person.wearer || person.id : person.wearer;
 
 /** The note that the gateway has. @param {Person} person */
 export const savedNote = person => (isWaiting(person) ? person.scans.find(scan => scan.note)?.note : person.privateNote) ?? "";
@@ -99,7 +103,7 @@ export const savedNote = person => (isWaiting(person) ? person.scans.find(scan =
 /** The note about a person, including an edit that is not confirmed yet. @param {Visit} visit @param {Person} person */
 export function noteAbout(visit, person) {
 	if (!isWaiting(person)) return visit.note(person);
-	const edit = [noteKey(person), person.id].map(key => visit.outbox.get(setNote, key)).find(edit => edit?.request.text || edit?.bases?.[0]);
+	const edit = [idOf(person), person.id].map(key => visit.outbox.get(setNote, key)).find(edit => edit?.request.text || edit?.bases?.[0]);
 	return edit?.request.text ?? savedNote(person);
 }
 

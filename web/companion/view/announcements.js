@@ -1,6 +1,7 @@
 /** The organiser's announcements: a card with the newest on every screen, and the page below Me that lists them. */
 
-import { button, fill, make } from "../../lib/dom.js";
+import { button } from "../../lib/ui/action.js";
+import { attach, h, redraw } from "../../lib/ui/draw.js";
 import words from "../../words/announcements.js";
 import common from "../../words/companion.js";
 import { announcementsOf, dismissAll, unread } from "../model/announcements.js";
@@ -15,53 +16,78 @@ const essentials = "main :is(.qr, .wear img, .connect > .act, .card > .act)";
 const recentMs = 15 * 60_000;
 
 /** @param {string} text */
-const message = text => make("span", { className: "message", dir: "auto" }, text);
+const message = text => h("span", { className: "message", dir: "auto" }, text);
 
 /** @param {DOMRect} a @param {DOMRect} b */
 const overlap = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
 
-/** Shows the newest unread announcement until the visit ends. Returns a function to call after each render. @param {Visit} visit */
-export function announcementCard({ app, store, signal }) {
-	const element = make("div", { id: "announcement", role: "status" });
-	find("#met").before(element);
-	signal.addEventListener("abort", () => element.remove());
+/** @param {DOMRect} area */
+const coversEssential = area => Array.from(document.querySelectorAll(essentials)).some(one => overlap(one.getBoundingClientRect(), area));
 
-	/** The card shrinks to its icon while it would cover something essential. */
-	function makeRoom() {
-		const card = element.firstElementChild;
-		if (!card) return;
-		card.classList.remove("small");
-		const area = card.getBoundingClientRect();
-		card.classList.toggle("small", Array.from(document.querySelectorAll(essentials)).some(one => overlap(one.getBoundingClientRect(), area)));
-	}
-	for (const type of ["scroll", "resize"]) addEventListener(type, makeRoom, { signal, passive: true });
-	const resized = new ResizeObserver(makeRoom); // a picture may appear between two renders
-	resized.observe(find("main"));
-	signal.addEventListener("abort", () => resized.disconnect());
+/** @param {Visit} visit @param {string} className */
+function drawCard({ app, store }, className) {
+	const shown = unread(store);
+	const [newest, ...others] = shown;
+	if (!newest) return undefined;
+	const isOld = app.nowMs - Number(newest.dueMs) > recentMs;
+	const notes = [isOld && dateTime(newest.dueMs), others.length > 0 && words.more({ n: others.length })];
 
-	function dismiss() {
-		dismissAll(store);
+	function run() {
+		dismissAll(store, shown);
 		find("main").focus({ preventScroll: true });
 	}
 
-	return () => {
-		const [newest, ...others] = unread(store);
-		const notes = [newest && app.nowMs - Number(newest.dueMs) > recentMs && dateTime(newest.dueMs), others.length > 0 && words.more({ n: others.length })].filter(Boolean);
-		fill(element, [newest?.id, notes], () => !newest ? [] : [make("aside", { className: "panel", ariaLabel: words.title },
-			make("a", { href: "#me/announcements" },
-				make("strong", { className: "eyebrow" }, words.sender, make("small", {}, notes.map(note => ` · ${note}`).join(""))), message(newest.text)),
-			button("×", dismiss, { className: "close", ariaLabel: `${common.close}: ${words.title}` }))]);
+	return h("aside", { key: newest.id, className, ariaLabel: words.title },
+		h("a", { href: "#me/announcements" },
+			h("strong", { className: "eyebrow" }, words.sender, h("small", {}, notes.map(note => note && ` · ${note}`))),
+			message(newest.text)),
+		button("×", { className: "close", ariaLabel: `${common.close}: ${words.title}`, subject: shown.map(({ id }) => id).join(), run }));
+}
+
+/** Shows the newest unread announcement until the visit ends. Returns a function to call after each update. @param {Visit} visit */
+export function announcementCard(visit) {
+	const { signal } = visit;
+	/** The card shrinks to its icon while it would cover something essential. */
+	let small = false;
+	/** Where the card was when it last had its full size. @type {DOMRect | undefined} */
+	let fullArea;
+
+	function makeRoom() {
+		const wasSmall = small;
+		small = !!fullArea && coversEssential(fullArea);
+		if (small !== wasSmall) redraw();
+	}
+
+	/** @param {HTMLElement} region */
+	function ondraw(region) {
+		if (!small) fullArea = region.firstElementChild?.getBoundingClientRect();
 		makeRoom();
-	};
+	}
+
+	/** Draws the card at its full size. If it must shrink again, it does so before the browser paints. */
+	function measureAgain() {
+		small = false;
+		fullArea = undefined;
+		redraw();
+	}
+
+	const draw = () => h("div", { id: "announcement", role: "status", ondraw }, drawCard(visit, small ? "panel small" : "panel"));
+	attach(draw, { signal, before: find("#met") });
+	addEventListener("scroll", makeRoom, { signal, passive: true });
+	addEventListener("resize", measureAgain, { signal });
+	const resized = new ResizeObserver(makeRoom); // a picture may load between two draws
+	resized.observe(find("main"));
+	signal.addEventListener("abort", () => resized.disconnect());
+	return measureAgain;
 }
 
 /** The page that lists all announcements. Opening it dismisses them. @param {Visit} visit */
-export function announcementsPage(visit) {
-	const list = make("ul", { className: "rows announcements" }), none = make("p", {}, words.none);
-	return subpage(visit, "announcements", words.title, [none, list], () => {
-		const all = announcementsOf(visit.store);
-		none.hidden = all.length > 0;
-		fill(list, all, () => all.map(({ text, dueMs }) => make("li", {}, make("small", {}, dateTime(dueMs)), message(text))));
-		dismissAll(visit.store);
-	});
-}
+export const announcementsPage = visit => subpage(visit, {
+	name: "announcements",
+	title: words.title,
+	draw() {
+		const rows = announcementsOf(visit.store).map(({ id, text, dueMs }) => h("li", { key: id }, h("small", {}, dateTime(dueMs)), message(text)));
+		return [!rows.length && h("p", {}, words.none), h("ul", { className: "rows announcements" }, rows)];
+	},
+	update: () => dismissAll(visit.store),
+});

@@ -2,118 +2,176 @@
 
 import { brand, collectibleName } from "../../lib/brand.js";
 import { fromBase64, toText } from "../../lib/bytes.js";
-import { arrange, ask, bar, button, fill, make, share } from "../../lib/dom.js";
-import { enamelMedal } from "../../lib/enamel.js";
-import { picture } from "../../lib/face.js";
+import "../../lib/face.js";
 import { fitsMessage, pack } from "../../lib/link.js";
 import { MEDALS } from "../../lib/scene.js";
 import { publicURL } from "../../lib/site.js";
+import { Action, button } from "../../lib/ui/action.js";
+import { ask } from "../../lib/ui/dialog.js";
+import { component, h } from "../../lib/ui/draw.js";
+import { medalImage } from "../../lib/ui/pins.js";
+import { Resource } from "../../lib/ui/resource.js";
+import { copyButton } from "../../lib/ui/share.js";
 import words from "../../words/awards.js";
 import companionWords from "../../words/companion.js";
-import { download } from "./download.js";
+import { bar } from "./bar.js";
+import { download, downloadHelp } from "./download.js";
 import { board } from "./leaderboard.js";
 import { recapLink } from "./schedule.js";
-import { setText } from "./screen.js";
-import { wear, wearStatus, wornDesign } from "./wearing.js";
+import { actionButton, failure } from "./screen.js";
+import { ribbonOf, wear, wearStatus, wornDesign } from "./wearing.js";
 
 /**
  * @import { GetAwardsResponse } from "../../lib/messages.js"
  * @import { Medal } from "../model/actions.js"
+ * @import { Visit } from "../model/visit.js"
+ * @typedef {{ title: string, url: string }} Link
  */
 
-/** The address of the page that checks a certificate. @param {Uint8Array} file */
-const linkTo = async file => `${publicURL}/check#${await pack(file)}`;
+export const allMedals = /** @type {Medal[]} */ (MEDALS.slice(1));
+
+/** @param {string} medal such as MEDAL_GOLD */
+export const medalName = medal => words.medals[MEDALS.indexOf(medal)];
+
+/** The link to the page that checks a certificate. @param {Medal} medal @param {Uint8Array} file @returns {Promise<Link>} */
+const linkTo = async (medal, file) => ({ title: medalName(medal), url: `${publicURL}/check#${await pack(file)}` });
 
 /**
  * A button that shares a medal's short certificate, which discloses no friends. Safari allows sharing and copying only directly in a
- * press, so the link is prepared now. The last certificate is stored for sharing offline.
- * @param {import("../model/visit.js").Visit} visit @param {Medal} medal
+ * press, so the link is prepared when the button appears. The last certificate is stored for sharing offline.
  */
-export function shareMedal({ actions, store }, medal) {
-	const name = words.medals[MEDALS.indexOf(medal)];
-	let url = "";
-	async function prepare() {
-		const stored = store.state[medal];
-		if (stored) url = await linkTo(fromBase64(stored.certificate));
-		url = await linkTo(await actions.certificate(medal, true));
+export const shareMedal = component((/** @type {{ visit: Visit, medal: Medal }} */ { visit, medal }) => {
+	const link = new Resource(async () => linkTo(medal, await visit.actions.certificate(medal, true)));
+	const action = new Action();
+	const ariaLabel = `${words.share}: ${medalName(medal)}`;
+
+	async function onmount() {
+		const stored = visit.store.state[medal];
+		if (stored) link.set(await linkTo(medal, fromBase64(stored.certificate)));
+		await link.refresh();
 	}
-	const prepared = prepare().catch(() => {}); // a press tries again and reports the error
-	const made = button(words.share, async () => {
-		if (!url) await prepared;
-		if (!url) await prepare();
-		await share(name, url, made);
-	}, { className: "act", ariaLabel: `${words.share}: ${name}` });
-	return made;
+
+	/** If the link is not ready, a press tries again and reports the error. */
+	async function loadURL() {
+		await link.refresh();
+		if (!link.value) throw link.error;
+		return link.value.url;
+	}
+
+	return () => [
+		copyButton({ label: words.share, text: link.value?.url ?? loadURL, share: link.value, className: "act", ariaLabel, action, onmount }),
+		failure(action),
+	];
+});
+
+/** Downloads a medal's proof, after the wearer has chosen what it discloses, and returns its link. @param {Visit} visit @param {Medal} medal */
+async function downloadProof({ actions }, medal) {
+	const form = await ask({
+		title: words.download({ name: medalName(medal) }),
+		lines: [words.proofShort, words.proofFull],
+		answers: { short: words.short, full: words.full },
+		cancel: words.cancel,
+	});
+	if (!form) return undefined;
+	const file = await actions.certificate(medal, form === "short");
+	download("certificate", { name: `medal-${ribbonOf(medal)}.json`, type: "application/json", content: toText(file) });
+	return linkTo(medal, file);
 }
 
-/** @param {import("../model/visit.js").Visit} visit @returns {import("./screen.js").View} */
+/** A link that is too long for a message cannot be shared, but its file can. @param {Link} link */
+const drawProof = link => [
+	h("a", { href: link.url, target: "_blank" }, words.check),
+	" ",
+	fitsMessage(link.url) && copyButton({ label: words.shareThis, text: link.url, share: link }),
+];
+
+/** @param {Visit} visit @param {GetAwardsResponse} awards @param {Medal} medal */
+function drawProgress({ finished }, { thresholds, friends }, medal) {
+	const threshold = thresholds?.[/** @type {"gold"} */ (ribbonOf(medal))] ?? 0;
+	const left = Math.max(threshold - friends, 0);
+	return h("span", {}, bar(friends / (friends + left || 1)), !finished && words.left({ n: left }));
+}
+
+/** @param {Visit} visit @param {string} background @param {Set<string>} held */
+function drawBackground(visit, background, held) {
+	const content = [
+		h("pinfold-background", { sport: background, locked: held.has(background) ? undefined : "" }),
+		h("bdi", { ariaHidden: "true" }, collectibleName(background)),
+	];
+	if (!held.has(background) || visit.finished) return h("li", { key: background }, content);
+	return h("li", { key: background }, button(content, {
+		value: background,
+		ariaPressed: String(background === wornDesign(visit)?.background),
+		subject: background,
+		run: () => wear(visit, { background }),
+	}));
+}
+
+/** @param {Visit} visit @param {GetAwardsResponse} awards */
+function drawGallery(visit, { backgrounds }) {
+	const held = new Set(backgrounds.filter(award => !award.revoked).map(award => award.background));
+	const ids = brand.name ? brand.collectibles.map(({ id }) => id) : [...held];
+	return [
+		h("h2", {}, words.backgrounds, " ", h("small", {}, `${ids.filter(id => held.has(id)).length} / ${ids.length}`)),
+		h("ul", { className: "gallery felt" }, ids.map(id => drawBackground(visit, id, held))),
+	];
+}
+
+/** Says that the chosen background is in use or waits for a connection, or returns "". @param {Visit} visit */
+export function backgroundStatus(visit) {
+	const worn = wornDesign(visit)?.background;
+	const state = wearStatus(visit);
+	if (state === "waiting") return words.waiting;
+	return state === "saved" && worn ? words.chosen({ name: collectibleName(worn) }) : "";
+}
+
+/** @param {Visit} visit */
+function drawRanking(visit) {
+	const { standing } = visit.store.state;
+	return [h("h2", {}, words.ranking), h("div", { className: "ranking" }, standing && board(visit, standing.places, "friends"))];
+}
+
+/** @param {Visit} visit @returns {import("./screen.js").View} */
 export function awards(visit) {
-	const { actions, store } = visit;
-	const medals = make("ul", { className: "medals panel" });
-	const gallery = make("ul", { className: "gallery felt" });
-	const collected = make("small");
-	const ranks = make("div", { className: "ranking" });
-	const status = make("p", { role: "status", className: "status" });
-	/** Whether the status line reports a chosen background. */
-	let choosing = false;
+	const { actions, finished, store } = visit;
+	/** What the status line reports: a downloaded proof, or the choice of a background. @type {Link | "background" | undefined} */
+	let reported;
 
-	/** Gives the proof of a medal, after the person has chosen what it discloses. @param {Medal} medal @param {string} name */
-	async function prove(medal, name) {
-		const form = await ask(words.download({ name }), [words.proofShort, words.proofFull], { short: words.short, full: words.full }, words.cancel);
-		if (!form) return;
-		const file = await actions.certificate(medal, form === "short");
-		choosing = false;
-		download(status, `${medal.toLowerCase().replace("_", "-")}.json`, "application/json", toText(file));
-		const url = await linkTo(file), send = button(words.shareThis, () => share(name, url, send));
-		status.replaceChildren(make("a", { href: url, target: "_blank" }, words.check), " ", fitsMessage(url) ? send : ""); // or else there is the file
+	/** @param {Medal} medal */
+	async function prove(medal) {
+		reported = await downloadProof(visit, medal) ?? reported;
 	}
 
-	/** @param {GetAwardsResponse} awards */
-	function drawMedals({ medals: held, thresholds, friends }) {
-		arrange(medals, /** @type {const} */ (["bronze", "silver", "gold"]).map((key, i) => {
-			const medal = /** @type {Medal} */ (MEDALS[i + 1]), name = words.medals[i + 1], given = held.some(m => m.medal === medal);
-			const left = Math.max((thresholds?.[key] ?? 0) - friends, 0);
-			return [`${key} ${given || left}`, () => make("li", {}, enamelMedal(key, given),
-				make("strong", {}, make("bdi", {}, name)), given
-					? make("div", {}, (!visit.finished || !!store.state[medal]) && shareMedal(visit, medal),
-						!visit.finished && button(words.certificate, () => prove(medal, name), { ariaLabel: `${words.certificate}: ${name}` }))
-					: make("span", {}, bar(friends / (friends + left || 1)), !visit.finished && words.left({ n: left })))];
-		}));
+	/** @param {Medal} medal */
+	const drawButtons = medal => h("div", {},
+		(!finished || !!store.state[medal]) && shareMedal({ visit, medal }),
+		!finished && actionButton(words.certificate, { ariaLabel: `${words.certificate}: ${medalName(medal)}`, run: () => prove(medal) }));
+
+	/** @param {GetAwardsResponse} held @param {Medal} medal */
+	function drawMedal(held, medal) {
+		const earned = held.medals.some(award => award.medal === medal);
+		return h("li", { key: medal },
+			medalImage(ribbonOf(medal), earned),
+			h("strong", {}, h("bdi", {}, medalName(medal))),
+			earned ? drawButtons(medal) : drawProgress(visit, held, medal));
 	}
 
-	/** @param {GetAwardsResponse} awards */
-	function drawGallery({ backgrounds }) {
-		const held = new Set(backgrounds.filter(b => !b.revoked).map(b => b.background));
-		const ids = brand.name ? brand.collectibles.map(c => c.id) : [...held];
-		arrange(gallery, ids.map(sport => {
-			const name = collectibleName(sport), open = held.has(sport);
-			return [`${sport} ${open} ${name}`, () => {
-				const parts = [picture("pinfold-background", open ? { sport } : { sport, locked: "" }), make("bdi", { ariaHidden: "true" }, name)];
-				if (!open || visit.finished) return make("li", {}, ...parts);
-				const choose = button("", () => wear(visit, { background: sport }), { value: sport });
-				choose.append(...parts);
-				return make("li", {}, choose);
-			}];
-		}));
-		setText(collected, `${ids.filter(id => held.has(id)).length} / ${ids.length}`);
-		const worn = wornDesign(visit)?.background, state = wearStatus(visit);
-		for (const button of gallery.querySelectorAll("button")) button.ariaPressed = String(button.value === worn);
-		choosing ||= !visit.finished && (state === "saving" || state === "waiting");
-		if (choosing) setText(status, state === "waiting" ? words.waiting : state === "saved" && worn ? words.chosen({ name: collectibleName(worn) }) : "");
-	}
+	/** @param {GetAwardsResponse} held */
+	const drawAwards = held => h("div", {},
+		h("ul", { className: "medals panel" }, allMedals.map(medal => drawMedal(held, medal))),
+		h("p", { role: "status", className: "status" }, reported === "background" ? backgroundStatus(visit) : reported && drawProof(reported)),
+		downloadHelp("certificate"),
+		drawGallery(visit, held),
+		h("menu", { className: "exports" }, recapLink()),
+		!finished && drawRanking(visit));
 
-	const all = make("div", { hidden: true }, medals, status, make("h2", {}, words.backgrounds, " ", collected), gallery,
-		make("menu", { className: "exports" }, recapLink()), ...visit.finished ? [] : [make("h2", {}, words.ranking), ranks]);
 	return {
-		element: make("section", { className: "awards" }, make("h1", {}, companionWords.views.awards), all),
-		render() {
-			const { awards, standing } = store.state;
-			if (!awards) return;
-			drawMedals(awards);
-			drawGallery(awards);
-			all.hidden = false;
-			if (standing) fill(ranks, standing.places, () => [board(visit, standing.places, "friends")]);
-			actions.refreshLeaderboard("standing", awards.friends);
+		draw: () => h("section", { className: "awards" },
+			h("h1", {}, companionWords.views.awards),
+			store.state.awards && drawAwards(store.state.awards)),
+		update() {
+			if (!finished && ["saving", "waiting"].includes(wearStatus(visit))) reported = "background";
+			if (store.state.awards) actions.refreshLeaderboard("standing", store.state.awards.friends);
 		},
 	};
 }

@@ -1,17 +1,25 @@
 /** The part of Me that lists the wearer's badges and NFC tags. */
 
+import { Refused } from "../../lib/api.js";
 import { badgeLink } from "../../lib/badge.js";
-import { arrange, ask, button, confirmDanger, copy, make } from "../../lib/dom.js";
-import { qrCode } from "../../lib/qr.js";
+import { button, withAction } from "../../lib/ui/action.js";
+import { ask, confirmDanger } from "../../lib/ui/dialog.js";
+import { h } from "../../lib/ui/draw.js";
+import { qrImage } from "../../lib/ui/qr.js";
+import { copyButton } from "../../lib/ui/share.js";
 import badgeWords from "../../words/badge.js";
 import companionWords from "../../words/companion.js";
 import { createBadge, disableBadge, ownBadges, setPrintOnBadge } from "../model/badges.js";
-import { box } from "./form.js";
+import { savingBox } from "./form.js";
 import { tagWriter } from "./nfc.js";
 import { untilClosingMs } from "./schedule.js";
-import { clearProblems, dateTime, problem, setText } from "./screen.js";
+import { actionMenu, dateTime, failure } from "./screen.js";
 
-/** @import { Badge } from "../../lib/messages.js" */
+/**
+ * @import { Badge } from "../../lib/messages.js"
+ * @import { Action } from "../../lib/ui/action.js"
+ * @import { Visit } from "../model/visit.js"
+ */
 
 const words = { ...companionWords, ...badgeWords };
 
@@ -19,86 +27,89 @@ const words = { ...companionWords, ...badgeWords };
 export const badgeName = id => words.badge.name({ id: `…${id.slice(-6)}` });
 
 /** A drawing of a name badge on its lanyard. @param {"" | "blank" | "void"} [kind] */
-export const badgePicture = (kind = "") => make("i", { className: `lanyard ${kind}`, ariaHidden: "true" });
+export const badgePicture = (kind = "") => h("i", { className: `lanyard ${kind}`, ariaHidden: "true" });
 
 /** Shows a badge's QR code and link until the dialog is closed. @param {string} id */
-async function showBadge(id) {
-	const link = badgeLink(id), closed = new AbortController(), copier = button(words.copyLink, () => copy(link, copier));
-	await ask(badgeName(id), [words.badge.isPublic], {}, words.done,
-		make("div", { className: "badge-link" }, qrCode(link, words.badge.qr), make("code", {}, link), copier, tagWriter(link, closed.signal)));
-	closed.abort();
+function showBadge(id) {
+	const link = badgeLink(id);
+	const content = () => h("div", { className: "badge-link" },
+		qrImage({ text: link, label: words.badge.qr }),
+		h("code", {}, link),
+		copyButton({ label: words.copyLink, text: link }),
+		tagWriter(link));
+	return ask({ title: badgeName(id), lines: [words.badge.isPublic], content, cancel: words.done });
 }
 
-/** The checkbox that puts the wearer's pin on printed badges. It returns to the stored choice if saving fails. @param {import("../model/visit.js").Visit} visit */
-function printChoice(visit) {
-	const { input, row } = box(words.badge.printPin), stored = () => !!visit.store.state.design?.printOnBadge;
-	let saving = false;
-	input.addEventListener("change", async () => {
-		if (saving) return;
-		saving = true;
-		clearProblems();
-		try {
-			for (let sent; sent !== input.checked;) await setPrintOnBadge(visit, sent = input.checked); // it may be pressed again meanwhile
-		} catch (error) {
-			problem(error, input);
-		} finally {
-			[saving, input.checked] = [false, stored()];
-		}
-	});
-	return {
-		element: make("div", {}, row, make("small", {}, words.badge.printPinMeans)),
-		stored,
-		render() {
-			if (!saving) input.checked = stored();
-		},
-	};
+/** @param {Visit} visit */
+async function addBadge(visit) {
+	void showBadge(await createBadge(visit));
 }
 
-/** @param {import("../model/visit.js").Visit} visit */
-export function myBadges(visit) {
-	const list = make("ul", { className: "rows" }), intro = make("p", {}, words.badge.none), failure = make("p", { className: "error", role: "alert" });
-	const add = button("", create), printed = printChoice(visit);
+/** @param {Visit} visit */
+const canAdd = visit => !!visit.taps && visit.store.state.games?.qrTaps !== false && untilClosingMs(visit) > 0;
 
-	async function create() {
-		setText(failure, "");
-		try {
-			void showBadge(await createBadge(visit));
-		} catch (error) {
-			if (/** @type {{ reason?: string }} */ (error).reason !== "TOO_MANY_BADGES") throw error;
-			setText(failure, words.badge.tooMany);
-		}
+/** @param {Visit} visit */
+const printsPin = ({ store }) => !!store.state.design?.printOnBadge;
+
+/** @param {Visit} visit */
+export const areBadgesOffered = visit => canAdd(visit) || ownBadges(visit).length > 0 || printsPin(visit);
+
+/**
+ * @param {Visit} visit
+ * @param {Badge} badge @param {Action} adding reports a failure to create the replacement, because this row is gone by then
+ */
+function drawRow(visit, { id, createdMs }, adding) {
+	const texts = words.badge;
+	const name = badgeName(id);
+
+	async function replace() {
+		const lines = [texts.disableMeans, texts.replaceMeans];
+		if (!await confirmDanger({ title: texts.replaceAsk, lines, confirm: texts.replace, cancel: words.no })) return;
+		await disableBadge(visit, id);
+		if (adding.busy) await addBadge(visit); // a busy action would drop it
+		else await adding.run(() => addBadge(visit));
 	}
 
-	/** @param {Badge} badge */
-	function row(badge) {
-		const name = badgeName(badge.id), { show, replace, replaceAsk, replaceMeans, disable, disableAsk, disableMeans } = words.badge;
-		/** @param {string} text @param {() => unknown} work */
-		const action = (text, work, className = "") => button(text, work, { className, ariaLabel: `${text}: ${name}` });
-		return make("li", {}, badgePicture(), make("span", {}, make("strong", {}, name), make("br"), make("small", {}, words.badge.since({ date: dateTime(badge.createdMs) }))),
-			make("menu", {}, action(show, () => showBadge(badge.id)),
-				action(replace, async () => {
-					if (!await confirmDanger(replaceAsk, [disableMeans, replaceMeans], replace, words.no)) return;
-					await disableBadge(visit, badge.id);
-					add.click(); // this row is gone, so that button reports a failure
-				}),
-				action(disable, async () => {
-					if (!await confirmDanger(disableAsk, [disableMeans], disable, words.no)) return;
-					await disableBadge(visit, badge.id);
-					setText(failure, "");
-				}, "danger")));
+	async function disable() {
+		if (!await confirmDanger({ title: texts.disableAsk, lines: [texts.disableMeans], confirm: texts.disable, cancel: words.no })) return;
+		await disableBadge(visit, id);
 	}
 
-	const canAdd = () => !!visit.taps && visit.store.state.games?.qrTaps !== false && untilClosingMs(visit) > 0;
-	return {
-		element: make("div", { className: "my-badges" }, intro, list, make("menu", {}, add), failure, printed.element),
-		isOffered: () => canAdd() || ownBadges(visit).length > 0 || printed.stored(),
-		render() {
-			const badges = ownBadges(visit);
-			[add.hidden, intro.hidden] = [!canAdd(), badges.length > 0];
-			add.classList.toggle("act", !badges.length);
-			printed.render();
-			setText(add, badges.length > 0 ? words.badge.another : words.badge.create);
-			arrange(list, badges.map(badge => [badge.id, () => row(badge)]));
-		},
-	};
+	return h("li", { key: id },
+		badgePicture(),
+		h("span", {}, h("strong", {}, name), h("br"), h("small", {}, texts.since({ date: dateTime(createdMs) }))),
+		actionMenu(action => [
+			button(texts.show, { ariaLabel: `${texts.show}: ${name}`, run: () => showBadge(id) }),
+			button(texts.replace, { ariaLabel: `${texts.replace}: ${name}`, subject: id, action, run: replace }),
+			button(texts.disable, { ariaLabel: `${texts.disable}: ${name}`, className: "danger", subject: id, action, run: disable }),
+		]));
 }
+
+/** @param {Visit} visit @param {Action} action */
+function drawAdd(visit, action) {
+	const isFirst = ownBadges(visit).length === 0;
+	const hasTooMany = action.error instanceof Refused && action.error.reason === "TOO_MANY_BADGES";
+	return [
+		h("menu", {}, button(isFirst ? words.badge.create : words.badge.another, {
+			className: isFirst ? "act" : "",
+			hidden: !canAdd(visit),
+			subject: "new badge",
+			action,
+			run: () => addBadge(visit),
+		})),
+		!hasTooMany && failure(action),
+		h("p", { className: "error", role: "alert" }, hasTooMany && words.badge.tooMany),
+	];
+}
+
+/** The checkbox that puts the wearer's pin on printed badges. @param {Visit} visit */
+const drawPrintChoice = visit => h("div", {},
+	savingBox({ label: words.badge.printPin, subject: "print pin", stored: printsPin(visit), save: wanted => setPrintOnBadge(visit, wanted) }),
+	h("small", {}, words.badge.printPinMeans));
+
+/** @param {Visit} visit */
+export const myBadges = visit => withAction(adding => h("div", { className: "my-badges" },
+	ownBadges(visit).length === 0 && h("p", {}, words.badge.none),
+	h("ul", { className: "rows" }, ownBadges(visit).map(badge => drawRow(visit, badge, adding))),
+	drawAdd(visit, adding),
+	drawPrintChoice(visit)));

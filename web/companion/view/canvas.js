@@ -1,7 +1,6 @@
 /** Text, ornaments and pins for the pictures that a wearer can save. */
 
 import { directionOf } from "../../lib/direction.js";
-import { make } from "../../lib/dom.js";
 import { drawPin } from "../../lib/enamel.js";
 import { MEDAL_IDS } from "../../lib/medals.js";
 import { lang } from "../../lib/words.js";
@@ -22,7 +21,8 @@ const font = (/** @type {number} */ size, weight = 800) => `${weight} ${size}px 
 
 /** Returns the context of a new canvas. @param {number} width @param {number} height @returns {Pen} */
 export function createPen(width, height) {
-	const pen = /** @type {Pen} */ (make("canvas", { width, height, lang }).getContext("2d", { willReadFrequently: true }));
+	const canvas = Object.assign(document.createElement("canvas"), { width, height, lang });
+	const pen = /** @type {Pen} */ (canvas.getContext("2d", { willReadFrequently: true }));
 	return Object.assign(pen, { textAlign: "center", imageSmoothingQuality: "high" });
 }
 
@@ -103,7 +103,10 @@ export function drawSparkles(pen, sparkles, colour = "#fffd") {
 /** Resolves to undefined if there is no logo or it cannot be loaded. @param {string | undefined} src @returns {Promise<HTMLImageElement | undefined>} */
 export const loadLogo = src => new Promise(resolve => {
 	if (!src) return resolve(undefined);
-	const logo = make("img", { src, onload: () => resolve(logo), onerror: () => resolve(undefined) });
+	const logo = new Image();
+	logo.onload = () => resolve(logo);
+	logo.onerror = () => resolve(undefined);
+	logo.src = src;
 	setTimeout(resolve, logoTimeoutMs, undefined);
 });
 

@@ -1,19 +1,22 @@
 /** Announces new backgrounds and medals, once per device, in a banner that closes automatically. */
 
 import { collectible, collectibleName, loadBrand, refreshBrand } from "../../lib/brand.js";
-import { arrange, button, make } from "../../lib/dom.js";
-import { enamelMedal } from "../../lib/enamel.js";
-import { picture } from "../../lib/face.js";
+import "../../lib/face.js";
 import { MEDALS } from "../../lib/scene.js";
 import { change } from "../../lib/store.js";
+import { button } from "../../lib/ui/action.js";
+import { attach, h, redraw } from "../../lib/ui/draw.js";
+import { medalImage } from "../../lib/ui/pins.js";
 import words from "../../words/awards.js";
 import { serialize } from "../model/serialize.js";
-import { shareMedal } from "./awards.js";
-import { setText } from "./screen.js";
+import { backgroundStatus, medalName, shareMedal } from "./awards.js";
+import { find } from "./screen.js";
 import { ribbonOf, wear, wearStatus, wornDesign } from "./wearing.js";
 
-// Screen readers announce changes only in a live region that already exists.
-const announcer = make("p", { role: "status", className: "unseen" });
+/** @param {string} id of an award @returns {id is import("../model/actions.js").Medal} */
+const isMedal = id => MEDALS.includes(id);
+const titleOf = (/** @type {string} */ id) => isMedal(id) ? words.won : words.unlocked;
+const nameOf = (/** @type {string} */ id) => isMedal(id) ? medalName(id) : collectibleName(id);
 
 /** The IDs of the awards held: medals first, then backgrounds, each newest first. @param {import("../../lib/messages.js").GetAwardsResponse} awards @returns {string[]} */
 const heldIn = ({ medals = [], backgrounds = [] }) =>
@@ -37,87 +40,94 @@ async function screenFree() {
 	while (document.querySelector("dialog[open], .connect:not([hidden])")) await new Promise(resolve => setTimeout(resolve, 250));
 }
 
-/**
- * Returns a function that the page calls after each render.
- * @param {import("../model/visit.js").Visit} visit
- */
+/** The banner's CSS animation is its timer: awards.css pauses it while the banner is in use. */
+function restartTimer() {
+	for (const animation of document.querySelector(".celebration")?.getAnimations() ?? []) animation.currentTime = 0;
+}
+
+/** Returns a function to call after each update. @param {import("../model/visit.js").Visit} visit */
 export function celebrations(visit) {
 	const { app, signal, store } = visit;
-	const list = make("ul");
-	const banner = make("aside", { className: "celebration", ariaLabel: words.newAwards }, list, button("×", close, { ariaLabel: `${words.close}: ${words.newAwards}` }));
 	/** The IDs in the banner. @type {string[]} */
 	let shown = [];
 	/** The awards that were last compared with the celebrated ones. @type {string | undefined} */
 	let checked;
 	/** The background that was last chosen in the banner. */
 	let choice = "";
+	/** The newest awards for screen readers, until a background is chosen. */
+	let news = "";
 
 	function close() {
-		if (banner.contains(document.activeElement)) document.querySelector("main")?.focus({ preventScroll: true });
-		banner.remove();
-		arrange(list, []);
-		announcer.textContent = "";
+		if (document.activeElement?.closest(".celebration")) find("main").focus({ preventScroll: true });
 		shown = [];
+		choice = "";
+		news = "";
 	}
 
-	/** The banner's CSS animation is its timer: awards.css pauses it while the banner is in use. */
-	function restartTimer() {
-		for (const animation of banner.getAnimations()) animation.currentTime = 0;
-	}
-
-	/** @param {string} background @param {string} name */
-	const useButton = (background, name) => button(words.use, () => {
+	/** @param {string} background */
+	function choose(background) {
 		choice = background;
+		news = "";
 		wear(visit, { background });
-	}, { className: "act", value: background, ariaLabel: `${words.use}: ${name}` });
-
-	/** Marks the background that was chosen in the banner, once it is in use or waits for a connection. */
-	function renderChoice() {
-		const state = wearStatus(visit), waits = state === "waiting", settled = (waits || state === "saved") && wornDesign(visit)?.background;
-		for (const use of list.querySelectorAll("[value]")) {
-			const marked = choice === settled && choice === use.getAttribute("value"), label = marked ? `✓ ${waits ? words.saved : words.inUse}` : words.use;
-			if (marked && use.textContent !== label) announcer.textContent = waits ? words.waiting : words.chosen({ name: collectibleName(choice) });
-			setText(use, label);
-		}
 	}
+
+	/** It is "" until the chosen background is in use or waits for a connection. */
+	const choiceStatus = () => choice && choice === wornDesign(visit)?.background ? backgroundStatus(visit) : "";
+
+	/** @param {string} background */
+	function useButton(background) {
+		const mark = wearStatus(visit) === "waiting" ? words.saved : words.inUse;
+		return button(background === choice && choiceStatus() ? `✓ ${mark}` : words.use, {
+			className: "act",
+			value: background,
+			ariaLabel: `${words.use}: ${nameOf(background)}`,
+			subject: background,
+			run: () => choose(background),
+		});
+	}
+
+	/** @param {string} id */
+	const drawAward = id => h("li", { key: id },
+		isMedal(id) ? medalImage(ribbonOf(id)) : h("pinfold-background", { sport: id, ariaHidden: "true" }),
+		h("p", {}, h("small", {}, titleOf(id)), h("strong", {}, h("bdi", {}, nameOf(id)))),
+		isMedal(id) ? shareMedal({ visit, medal: id }) : useButton(id));
+
+	const drawBanner = () => h("aside", {
+		className: document.hidden ? "celebration paused" : "celebration",
+		ariaLabel: words.newAwards,
+		onpointerdown: restartTimer,
+		onanimationend: event => event.target === event.currentTarget && close(),
+		onkeydown: event => event.key === "Escape" && close(),
+	}, h("ul", {}, shown.map(drawAward)), button("×", { ariaLabel: `${words.close}: ${words.newAwards}`, run: close }));
+
+	// Screen readers announce changes only in a live region that already exists.
+	const draw = () => [h("p", { role: "status", className: "unseen" }, news || choiceStatus()), shown.length > 0 && drawBanner()];
 
 	/** @param {string[]} fresh */
-	function show(fresh) {
-		const describe = (/** @type {string} */ id) => MEDALS.includes(id) ? [words.won, words.medals[MEDALS.indexOf(id)]] : [words.unlocked, collectibleName(id)];
+	function add(fresh) {
 		shown = [...fresh, ...shown].sort((a, b) => MEDALS.indexOf(b) - MEDALS.indexOf(a)); // the best medal first
-		if (!shown.length) return close();
-		arrange(list, shown.map(id => [id, () => {
-			const medal = MEDALS.includes(id), [title, name] = describe(id);
-			return make("li", {},
-				medal ? enamelMedal(ribbonOf(id)) : picture("pinfold-background", { sport: id, "aria-hidden": "true" }),
-				make("p", {}, make("small", {}, title), make("strong", {}, make("bdi", {}, name))), medal ? shareMedal(visit, /** @type {import("../model/actions.js").Medal} */ (id)) : useButton(id, name));
-		}]));
-		if (!fresh.length) return;
-		if (!banner.isConnected) announcer.after(banner);
-		announcer.textContent = fresh.map(id => describe(id).join(" ")).join(". ");
+		news = fresh.map(id => `${titleOf(id)} ${nameOf(id)}`).join(". ");
 		restartTimer();
 	}
 
-	document.querySelector("main")?.before(announcer);
+	attach(draw, { signal, before: find("main") });
 	document.addEventListener("visibilitychange", () => {
-		banner.classList.toggle("paused", document.hidden);
 		restartTimer();
+		redraw();
 	}, { signal });
-	banner.addEventListener("pointerdown", restartTimer);
-	banner.addEventListener("animationend", event => event.target === banner && close());
-	banner.addEventListener("keydown", event => event.key === "Escape" && close());
-	store.addEventListener("change", renderChoice, { signal });
-	signal.addEventListener("abort", close);
 
 	return serialize(async () => {
-		const { awards } = store.state, { wearer } = app, held = awards && heldIn(awards);
+		const { wearer } = app;
+		const held = store.state.awards && heldIn(store.state.awards);
 		if (!held || held.join() === checked || !wearer) return;
 		await loadBrand();
-		if (held.some(id => !MEDALS.includes(id) && !collectible(id))) await refreshBrand(); // the rules may have changed
+		if (held.some(id => !isMedal(id) && !collectible(id))) await refreshBrand(); // the rules may have changed
 		if (held.length > 0) await screenFree();
 		const fresh = await claim(wearer, held);
 		checked = held.join();
 		shown = shown.filter(id => held.includes(id));
-		show(fresh);
+		if (fresh.length > 0) add(fresh);
+		if (!shown.length) close();
+		redraw();
 	});
 }

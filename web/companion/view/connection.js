@@ -1,20 +1,43 @@
-/** The notice about the connection to the gateway. */
+/** The notices about the connection to the gateway. */
 
 import { streams } from "../../lib/api.js";
+import { h, mount, redraw } from "../../lib/ui/draw.js";
 import words from "../../words/companion.js";
-import { find, setText } from "./screen.js";
+import { clearProblem, find } from "./screen.js";
 
-/** Shows a notice while the gateway is unreachable, or while calls succeed but the stream does not. @param {import("../../lib/app.js").App} app @param {AbortSignal} signal */
+/**
+ * Shows a notice while the gateway is unreachable, or while calls succeed but the stream does not.
+ * @param {import("../../lib/app.js").App} app @param {AbortSignal} signal
+ */
 export function reportConnection(app, signal) {
 	let interrupted = false;
-	const update = () => setText(find("#offline"), !app.online ? app.wearer ? words.offline : words.needsConnection : interrupted ? words.interrupted : "");
-	const set = (/** @type {boolean} */ now) => () => {
-		interrupted = now;
-		update();
+
+	function drawNotice() {
+		if (app.online) return interrupted && !signal.aborted && words.interrupted;
+		return app.wearer ? words.offline : words.needsConnection;
+	}
+
+	/** @param {Event} event */
+	function followStream({ type }) {
+		interrupted = type === "interrupted";
+		redraw();
+	}
+
+	for (const type of ["offline", "online"]) app.addEventListener(type, redraw);
+	for (const type of ["interrupted", "flowing"]) streams.addEventListener(type, followStream, { signal });
+	app.addEventListener("online", clearProblem);
+	signal.addEventListener("abort", redraw);
+	mount(find("#offline"), drawNotice);
+}
+
+/** A status line for a screen that waits for a call. Pass `failed` to persist. */
+export function retryStatus() {
+	let hasFailed = false;
+	return {
+		draw: () => h("p", { role: "status" }, hasFailed && words.needsConnection),
+		failed() {
+			hasFailed = true;
+			redraw();
+		},
 	};
-	for (const type of ["offline", "online"]) app.addEventListener(type, update);
-	app.addEventListener("online", () => find("#problem").replaceChildren());
-	streams.addEventListener("interrupted", set(true), { signal });
-	streams.addEventListener("flowing", set(false), { signal });
-	signal.addEventListener("abort", set(false));
 }

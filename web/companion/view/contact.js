@@ -1,114 +1,107 @@
-/** The parts that show one friend: their contacts, the private note, and saving them to the address book. */
+/** A person's name and contacts, and saving them to the address book. */
 
 import { brand } from "../../lib/brand.js";
 import { kindLabels, kindOf, linkOf } from "../../lib/contact.js";
-import { button, copy, make } from "../../lib/dom.js";
 import { withoutMarks } from "../../lib/message.js";
+import { button } from "../../lib/ui/action.js";
+import { h } from "../../lib/ui/draw.js";
+import { copyButton } from "../../lib/ui/share.js";
 import { vcard } from "../../lib/vcard.js";
 import { locale } from "../../lib/words.js";
 import words from "../../words/friends.js";
 import waitingWords from "../../words/waiting.js";
-import { setNote } from "../model/outbox.js";
-import { everyone, isContact, isWaiting, noteAbout, noteKey, savedNote } from "../model/waiting.js";
+import { contactsOf, isWaiting, noteAbout } from "../model/waiting.js";
 import { download, shareOnIOS } from "./download.js";
-import { clearProblem, showProblem } from "./form.js";
-import { setText } from "./screen.js";
 
 /**
  * @import { Friend, ShownHandle } from "../../lib/messages.js"
+ * @import { Action } from "../../lib/ui/action.js"
  * @import { Visit } from "../model/visit.js"
  * @import { Person } from "../model/waiting.js"
  */
 
 const texts = waitingWords.awaited;
-/** The longest note that can be typed, and the longest merged one. */
-const noteLength = { typed: 500, merged: 2000 };
 const fullTime = new Intl.DateTimeFormat(locale, { dateStyle: "medium", timeStyle: "short" });
+const shortTime = new Intl.DateTimeFormat(locale, { weekday: "short", day: "numeric", month: "short", hour: "numeric", minute: "2-digit" });
 
-export const nameOf = (/** @type {Person} */ person) => person.card?.name || (!isWaiting(person) && person.erased ? words.hasLeft : words.unnamed);
+/** Whether a person has erased their account. @param {Person} person */
+export const hasLeft = person => !isWaiting(person) && person.erased;
 
-/** When the two met, or "". @param {Person} person @param {Intl.DateTimeFormat} format */
-export const met = ({ metMs }, format) => Number(metMs) ? words.met({ date: format.format(Number(metMs)) }) : "";
+/** @param {Person} person */
+export const nameOf = person => person.card?.name || (hasLeft(person) ? words.hasLeft : words.unnamed);
+
+/** When the two met, or "". @param {Person} person @param {Intl.DateTimeFormat} [format] */
+export const met = ({ metMs }, format = shortTime) => Number(metMs) ? words.met({ date: format.format(Number(metMs)) }) : "";
 
 /** The translated name of a contact kind. @param {string} label */
 export const kindName = label => words.kinds[/** @type {"Email"} */ (label)] ?? label;
 
 /** A contact as a link, or as text with a copy button. @param {ShownHandle} handle */
 function contact(handle) {
-	const { label, text } = handle, href = linkOf(handle), web = /^http/i.test(href);
-	const name = !label || web && kindLabels.includes(label) ? kindOf(handle) || label : label; // a link to elsewhere is not called "Instagram"
-	const copier = button(words.copy, () => copy(text, copier));
-	return [make("dt", {}, make("bdi", {}, kindName(name))), href
-		? make("dd", {}, make("a", { href, dir: "ltr", ...web && { target: "_blank", rel: "noopener noreferrer" } }, text.replace(/^https?:\/\/|\/$/gi, "")))
-		: make("dd", {}, make("bdi", { className: "breakable" }, text), copier)];
+	const { label, text } = handle;
+	const href = linkOf(handle);
+	const isWeb = /^http/i.test(href);
+	// A link to elsewhere is not called "Instagram".
+	const name = !label || isWeb && kindLabels.includes(label) ? kindOf(handle) || label : label;
+	const newTab = isWeb && { target: "_blank", rel: "noopener noreferrer" };
+	const value = href
+		? h("a", { href, dir: "ltr", ...newTab }, text.replace(/^https?:\/\/|\/$/gi, ""))
+		: [h("bdi", { className: "breakable" }, text), copyButton({ label: words.copy, text })];
+	// A contact has no identity besides its text.
+	return [h("dt", { key: `kind ${text}` }, h("bdi", {}, kindName(name))), h("dd", { key: `value ${text}` }, value)];
 }
 
 /** @param {Friend} friend */
-export const contacts = ({ card }) => make("dl", { className: "contacts" }, ...card?.handles.flatMap(contact) ?? []);
+export const contacts = ({ card }) => h("dl", { className: "contacts" }, card?.handles.flatMap(contact));
+
+/** The lines of a saved contact's note. Some may be empty. @param {Visit} visit @param {Person} person */
+function remarks(visit, person) {
+	const event = visit.store.state.games?.name || brand.name;
+	const note = noteAbout(visit, person).trim();
+	return [
+		event ? withoutMarks(texts.metAt({ event })) : "",
+		withoutMarks(met(person, fullTime)),
+		isWaiting(person) ? texts.unconfirmed : "",
+		note && `${words.privateNote}: ${note}`,
+	];
+}
+
+/** @param {Visit} visit @param {Person} person */
+function asText(visit, person) {
+	const handles = person.card?.handles?.map(({ label, text }) => label ? `${kindName(label)}: ${text}` : text) ?? [];
+	return [nameOf(person), person.card?.organisation, ...handles, ...remarks(visit, person)].filter(Boolean).join("\n");
+}
+
+/** @param {Visit} visit @param {Person} person */
+function asVCard(visit, person) {
+	// Anyone can put a name in a link, so a waiting person gets no UID with which to replace a saved contact. Nor does an erased friend.
+	const saved = isWaiting(person) || person.erased ? { card: person.card } : person;
+	return vcard(saved, nameOf(person), remarks(visit, person));
+}
 
 /**
  * Saves one vCard for each person, even for those who share nothing. It works offline.
- * @template {Person} P
- * @param {HTMLElement} pressed @param {P[]} people @param {(person: P) => string} noteOf @param {string} [event] its name
+ * @param {Visit} visit @param {Person[]} people @param {string} place
  */
-async function saveContacts(pressed, people, noteOf, event = "") {
-	const remarks = (/** @type {P} */ person) => [withoutMarks(event && texts.metAt({ event })), withoutMarks(met(person, fullTime)),
-		isWaiting(person) ? texts.unconfirmed : "", noteOf(person).trim() && `${words.privateNote}: ${noteOf(person).trim()}`];
-	const plain = (/** @type {P} */ person) => [nameOf(person), person.card?.organisation,
-		...person.card?.handles?.map(({ label, text }) => label ? `${kindName(label)}: ${text}` : text) ?? [], ...remarks(person)].filter(Boolean).join("\n");
-	// Anyone can put a name in a link, so a waiting person gets no UID with which to replace a saved contact. Nor does an erased friend.
-	const file = people.map(person => vcard(isWaiting(person) || person.erased ? { card: person.card } : person, nameOf(person), remarks(person))).join("");
-	const name = people.length > 1 ? "friends" : people[0]?.card?.name?.replace(/[^\p{L}\p{M}\p{N}]+/gu, " ").trim() || "contact";
+async function saveContacts(visit, people, place) {
+	const stem = people.length > 1 ? "friends" : people[0]?.card?.name?.replace(/[^\p{L}\p{M}\p{N}]+/gu, " ").trim();
+	const name = `${stem || "contact"}.vcf`;
+	const type = "text/vcard";
+	const content = people.map(person => asVCard(visit, person)).join("");
 	// Chrome and Brave on iOS open only the first contact of a download, and Brave's user agent is Safari's.
-	if (people.length > 1 && await shareOnIOS(pressed, new File([file], `${name}.vcf`, { type: "text/vcard" }), words.chooseContacts)) return;
-	download(pressed, `${name}.vcf`, "text/vcard", file, people.map(plain).join("\n\n"));
+	if (people.length > 1 && await shareOnIOS(place, new File([content], name, { type }), words.chooseContacts)) return;
+	download(place, { name, type, content, text: people.map(person => asText(visit, person)).join("\n\n") });
 }
 
-/** A button that saves one friend, or all friends and the waiting people with a name or note. @param {Visit} visit @param {string} [wearer] */
-export function saveButton(visit, wearer) {
-	const made = button(wearer ? words.saveContact : words.exportVCard, () => {
-		const isEmpty = (/** @type {Person} */ person) => !isWaiting(person) && person.erased && !noteAbout(visit, person).trim();
-		const people = everyone(visit).filter(person => wearer ? person.wearer === wearer : isContact(visit, person) && !isEmpty(person));
-		return saveContacts(made, people, person => noteAbout(visit, person), visit.store.state.games?.name || brand.name);
-	}, { className: "act" });
-	return made;
-}
+/** @param {Visit} visit */
+const allContacts = visit => contactsOf(visit).filter(person => !hasLeft(person) || noteAbout(visit, person).trim());
 
-/** The field for a private note, which is stored at every keystroke, and its status. It follows a waiting person who becomes a friend. @param {Visit} visit */
-export function noteField(visit) {
-	const { outbox } = visit, status = make("small", { role: "status" });
-	let edited = false, typedMs = 0, mergedMs = 0, key = "", wearer = "", bases = [""], series = "";
-	const input = make("textarea", {
-		rows: 2, dir: "auto", placeholder: words.notePlaceholder, onchange: outbox.flush,
-		oninput() {
-			typedMs = Date.now();
-			outbox.put({ method: setNote, request: { wearer, text: input.value }, key, bases, series: series ||= crypto.randomUUID() }, true);
-		},
-	});
-
-	/** Merging adds lines at the start, so the caret keeps its distance from the end. @param {string} text */
-	function show(text) {
-		const fromEnd = input.value.length - input.selectionEnd;
-		input.value = text;
-		if (input === document.activeElement) input.selectionStart = input.selectionEnd = Math.max(text.length - fromEnd, 0);
-	}
-
-	/** @param {Person} person */
-	function update(person) {
-		[key, wearer] = [noteKey(person), person.wearer];
-		const text = noteAbout(visit, person), edit = outbox.get(setNote, key), state = outbox.status(setNote, key), refused = edit?.refused;
-		const sinceTypedMs = Date.now() - typedMs, inUse = input === document.activeElement && (sinceTypedMs < 30_000 || input.value.trim() === text);
-		const merged = !!edit?.mergedMs && edit.mergedMs !== mergedMs;
-		mergedMs = edit?.mergedMs ?? mergedMs;
-		if (input.value !== text && (merged || !inUse)) show(text);
-		if (input.value.trim() === text.trim()) [bases, series] = [edit?.bases ?? [savedNote(person)], edit?.series ?? ""];
-		input.maxLength = input.value.length > noteLength.typed ? noteLength.merged : noteLength.typed;
-		input.readOnly = visit.finished;
-		edited ||= state !== "saved";
-		const silent = !edited || visit.finished || state === "unsaved" && !refused && sinceTypedMs < 1000;
-		setText(status, silent || state === "saving" ? "" : words[state]);
-		if (!refused) clearProblem(input);
-		else if (!input.ariaInvalid) showProblem(input, refused);
-	}
-	return { input, status, update };
-}
+/**
+ * A button that saves one friend, or all friends and the waiting people with a name or note.
+ * @param {Visit} visit @param {{ place: string, friend?: Friend, action?: Action }} options place is as in downloadHelp
+ */
+export const saveButton = (visit, { place, friend, action }) => button(friend ? words.saveContact : words.exportVCard, {
+	className: "act",
+	action,
+	run: () => saveContacts(visit, friend ? [friend] : allContacts(visit), place),
+});

@@ -1,155 +1,179 @@
 /** The editor for the wearer's enamel pin. */
 
 import { brand, collectibleName } from "../../lib/brand.js";
-import { arrange, button, fill, make } from "../../lib/dom.js";
-import { completeDesign, enamelPin, loadParts, randomDesign } from "../../lib/enamel.js";
-import awardWords from "../../words/awards.js";
+import { completeDesign, loadParts, randomDesign } from "../../lib/enamel.js";
+import { button } from "../../lib/ui/action.js";
+import { component, h } from "../../lib/ui/draw.js";
+import { pinImage } from "../../lib/ui/pins.js";
+import { Resource } from "../../lib/ui/resource.js";
 import companionWords from "../../words/companion.js";
 import words from "../../words/design.js";
 import partWords from "../../words/parts.js";
 import { setDesign } from "../model/outbox.js";
-import { problem, setText } from "./screen.js";
+import { allMedals, medalName } from "./awards.js";
+import { actionMenu, problem } from "./screen.js";
 import { wearLink } from "./wear.js";
 import { ribbonOf, wear, wearStatus, wornDesign } from "./wearing.js";
 
 /**
- * @import { Design } from "../../lib/messages.js"
+ * @import { Parts } from "../../lib/enamel.js"
+ * @import { Design, GetAwardsResponse } from "../../lib/messages.js"
  * @typedef {{ name: string, parts: Partial<Design>, locked?: boolean }} Option parts is what choosing it changes
+ * @typedef {{ part: keyof typeof words.parts, options: Option[], hint?: string }} Row
+ * @typedef {{ row: Row, design: Partial<Design>, wearer: string, choose: (parts: Partial<Design>) => void }} RowProps
  */
 
-const { medals } = awardWords, { next } = companionWords;
 /** @type {Record<string, Record<string, string>>} */
 const partNames = partWords;
-const ribbons = ["bronze", "silver", "gold"];
+const plainParts = /** @type {const} */ (["palette", "shape", "pattern", "metal"]);
 /** How many locked backgrounds the editor shows. Awards shows them all. */
 const lockedShown = 3;
 
 /** Reports whether a design has all of these parts. @param {Partial<Design>} design @param {Partial<Design>} parts */
 const has = (design, parts) => Object.entries(parts).every(([key, id]) => (design[/** @type {keyof Design} */ (key)] ?? "") === id);
 
-/** A radio group whose options are pins. @param {keyof typeof words.parts} key @param {(parts: Partial<Design>) => void} choose */
-function choiceRow(key, choose) {
-	const chosenName = make("span", { ariaHidden: "true" }), strip = make("div", { className: "strip" }), hint = make("small");
-	/** @type {Map<string, { label: HTMLElement, input: HTMLInputElement, picture: HTMLElement }>} */
-	const tiles = new Map();
+/** @param {Row} row @param {Partial<Design>} design */
+const chosenIn = ({ options }, design) => options.find(option => !option.locked && has(design, option.parts));
+
+/** @param {Option} option @param {RowProps} props */
+function drawOption({ name, parts, locked = false }, { row, design, wearer, choose }) {
+	return h("label", { key: parts[row.part], className: locked ? "locked" : "", title: name },
+		h("input", {
+			type: "radio",
+			name: row.part,
+			ariaLabel: locked ? words.locked({ name }) : name,
+			disabled: locked,
+			checked: !locked && has(design, parts),
+			onchange: () => choose(parts),
+		}),
+		h("span", {}, pinImage({ design: { ...design, ribbon: "", ...parts }, wearer })));
+}
+
+/** A radio group whose options are pins. */
+const choiceRow = component((/** @type {RowProps} */ _) => {
 	/** @type {HTMLElement | undefined} */
 	let revealed;
 
-	/** @param {Option} option */
-	function tile({ name, parts, locked = false }) {
-		const input = make("input", { type: "radio", name: key, ariaLabel: locked ? words.locked({ name }) : name, disabled: locked, onchange: () => choose(parts) });
-		const picture = make("span");
-		return { input, picture, label: make("label", { className: locked ? "locked" : "", title: name }, input, picture) };
+	/** Scrolls a newly chosen option into view. @param {HTMLElement} strip */
+	function reveal(strip) {
+		const chosen = strip.querySelector(":checked")?.parentElement;
+		if (!chosen || chosen === revealed) return;
+		revealed = chosen;
+		const left = chosen.offsetLeft - strip.scrollLeft;
+		const room = strip.clientWidth - chosen.offsetWidth;
+		if (left < 0 || left > room) strip.scrollLeft = chosen.offsetLeft - room / 2;
 	}
 
+	return props => h("fieldset", {},
+		h("legend", {}, words.parts[props.row.part], " ", h("span", { ariaHidden: "true" }, chosenIn(props.row, props.design)?.name)),
+		h("div", { className: "strip", ondraw: reveal }, props.row.options.map(option => drawOption(option, props))),
+		h("small", {}, props.row.hint));
+});
+
+/** The unlocked backgrounds, and the next ones to earn. @param {GetAwardsResponse | undefined} awards @returns {Row} */
+function backgroundRow(awards) {
+	const held = awards?.backgrounds.filter(award => !award.revoked).map(award => award.background) ?? [];
+	const next = awards?.nextBackground;
+	const candidates = new Set(next?.background ? [next.background, ...brand.collectibles.map(({ id }) => id)] : []);
+	const locked = Array.from(candidates).filter(id => !held.includes(id)).slice(0, lockedShown);
 	return {
-		element: make("fieldset", {}, make("legend", {}, words.parts[key], " ", chosenName), strip, hint),
-		/** @param {Option[]} options @param {Partial<Design>} design @param {string} wearer @param {string} [toEarn] */
-		render(options, design, wearer, toEarn = "") {
-			const current = options.find(option => !option.locked && has(design, option.parts));
-			/** @type {HTMLElement | undefined} */
-			let checked;
-			arrange(strip, options.map(option => {
-				const id = JSON.stringify(option), shown = tiles.get(id) ?? tile(option), pin = { design: { ...design, ribbon: "", ...option.parts }, wearer };
-				tiles.set(id, shown);
-				shown.input.checked = option === current;
-				if (option === current) checked = shown.label;
-				fill(shown.picture, pin, () => [enamelPin(pin)]);
-				return [id, () => shown.label];
-			}));
-			setText(chosenName, current?.name ?? "");
-			setText(hint, toEarn);
-			if (!checked || checked === revealed) return;
-			revealed = checked;
-			const left = checked.offsetLeft - strip.scrollLeft;
-			if (left < 0 || left + checked.offsetWidth > strip.clientWidth) strip.scrollLeft = checked.offsetLeft - (strip.clientWidth - checked.offsetWidth) / 2;
-		},
+		part: "background",
+		options: [...held, ...locked].map(id => ({ name: collectibleName(id), parts: { background: id }, locked: locked.includes(id) })),
+		hint: next && companionWords.next({ n: next.friendsMore, what: collectibleName(next.background, next.name) }),
 	};
 }
 
-/** The unlocked backgrounds, and the next ones to earn. @param {import("../../lib/messages.js").GetAwardsResponse | undefined} awards @returns {Option[]} */
-function backgroundOptions(awards) {
-	const held = awards?.backgrounds.filter(award => !award.revoked).map(award => award.background) ?? [], first = awards?.nextBackground?.background;
-	const locked = first ? Array.from(new Set([first, ...brand.collectibles.map(({ id }) => id)])).filter(id => !held.includes(id)) : [];
-	return [...held, ...locked.slice(0, lockedShown)].map(id => ({ name: collectibleName(id), parts: { background: id }, locked: !held.includes(id) }));
+/** @param {GetAwardsResponse | undefined} awards @returns {Row} */
+function ribbonRow(awards) {
+	const held = awards?.medals.map(award => award.medal) ?? [];
+	const next = awards?.nextMedal;
+	const ribbons = allMedals.map(medal => ({ name: medalName(medal), parts: { ribbon: ribbonOf(medal) }, locked: !held.includes(medal) }));
+	return {
+		part: "ribbon",
+		options: [{ name: words.noRibbon, parts: { ribbon: "" } }, ...ribbons],
+		hint: next && companionWords.next({ n: next.friendsMore, what: medalName(next.medal) }),
+	};
 }
 
-/** @param {number} more friends @param {string} award */
-const toEarn = (more, award) => next({ n: more, what: award });
+/** @param {Parts} catalogue @param {GetAwardsResponse | undefined} awards @returns {Row[]} */
+const rowsOf = (catalogue, awards) => [
+	{ part: "motif", options: catalogue.motifs.map(({ id }) => ({ name: partNames.motifs[id], parts: { motif: id, background: "" } })) },
+	backgroundRow(awards),
+	...plainParts.map(part => ({
+		part,
+		options: catalogue[`${part}s`].map(({ id }) => ({ name: partNames[`${part}s`][id], parts: { [part]: id } })),
+	})),
+	ribbonRow(awards),
+];
 
 /** @param {import("../model/visit.js").Visit} visit @returns {import("./screen.js").View} */
 export function design(visit) {
 	const { app, outbox, store } = visit;
-	/** @type {Awaited<ReturnType<typeof loadParts>> | undefined} */
-	let catalogue;
+	const catalogue = new Resource(() => loadParts());
 	/** The choices since the last press of Wear it. @type {Partial<Design>} */
 	let draft = {};
 	let submitted = false;
-	const preview = make("div", { className: "showcase", role: "img" }), status = make("p", { role: "status" });
-	const keys = /** @type {const} */ (["palette", "shape", "pattern", "metal"]), plain = keys.map(key => choiceRow(key, choose));
-	const motifs = choiceRow("motif", choose), backgrounds = choiceRow("background", choose), ribbon = choiceRow("ribbon", choose);
-	const discard = button(words.keepPin, () => {
-		[draft, submitted] = [{}, false];
-		return outbox.discard(setDesign);
-	}, { hidden: true });
-	const choices = make("div", { className: "choices", hidden: true }, ...[motifs, backgrounds, ...plain, ribbon].map(row => row.element),
-		make("menu", {}, button(words.shuffle, shuffle), button(words.wear, submit, { className: "act" }), discard));
 
-	/** The worn design, or a refused one, with the draft's choices. */
-	const edited = () => ({ ...outbox.get(setDesign)?.request.design ?? wornDesign(visit), ...draft });
+	const refusal = () => outbox.get(setDesign)?.refused;
 
 	/** @param {Partial<Design>} parts */
 	function choose(parts) {
-		Object.assign(draft, parts);
-		render();
+		draft = { ...draft, ...parts };
 	}
 
-	function shuffle() {
-		if (catalogue) choose({ ...randomDesign(catalogue), background: "", ribbon: edited().ribbon ?? "" });
+	/** @param {Partial<Design>} edited */
+	function submit(edited) {
+		wear(visit, edited);
+		draft = {};
+		submitted = true;
 	}
 
-	function submit() {
-		wear(visit, edited());
-		[draft, submitted] = [{}, true];
+	function discard() {
+		draft = {};
+		submitted = false;
+		return outbox.discard(setDesign);
 	}
 
 	function statusText() {
-		const refused = outbox.get(setDesign)?.refused, state = wearStatus(visit);
+		const refused = refusal();
 		if (refused) return refused.reason === "NOT_EARNED" ? words.notEarned : words.refusedPin;
-		if (catalogue && !has(completeDesign(catalogue, wornDesign(visit), app.wearer), draft)) return words.notWorn;
+		if (catalogue.value && !has(completeDesign(catalogue.value, wornDesign(visit), app.wearer), draft)) return words.notWorn;
+		const state = wearStatus(visit);
 		if (state === "waiting") return words.wornOffline;
 		return submitted && state === "saved" ? words.worn : words.everyoneGetsOne;
 	}
 
-	function render() {
-		const wearer = app.wearer ?? "", { awards } = store.state, parts = catalogue;
-		const shown = parts ? completeDesign(parts, edited(), wearer) : edited(), { nextBackground, nextMedal } = awards ?? {};
-		fill(preview, shown, () => [enamelPin({ design: shown, wearer })]);
-		setText(status, statusText());
-		discard.hidden = !outbox.get(setDesign)?.refused;
-		status.classList.toggle("error", !discard.hidden);
-		choices.hidden = !parts;
-		if (!parts) return;
-		for (const [i, key] of keys.entries()) plain[i].render(parts[`${key}s`].map(part => ({ name: partNames[`${key}s`][part.id], parts: { [key]: part.id } })), shown, wearer);
-		motifs.render(parts.motifs.map(part => ({ name: partNames.motifs[part.id], parts: { motif: part.id, background: "" } })), shown, wearer);
-		backgrounds.render(backgroundOptions(awards), shown, wearer,
-			nextBackground && toEarn(nextBackground.friendsMore, collectibleName(nextBackground.background, nextBackground.name)));
-		ribbon.render([{ name: words.noRibbon, parts: { ribbon: "" } },
-			...ribbons.map((id, i) => ({ name: medals[i + 1], parts: { ribbon: id }, locked: !awards?.medals.some(({ medal }) => ribbonOf(medal) === id) }))], shown, wearer,
-			nextMedal && toEarn(nextMedal.friendsMore, medals[ribbons.indexOf(ribbonOf(nextMedal.medal)) + 1]));
-		preview.ariaLabel = Array.from(choices.querySelectorAll(":checked"), input => input.ariaLabel).join(", ");
+	/** @param {Parts} parts @param {Partial<Design>} edited */
+	const drawMenu = (parts, edited) => actionMenu(action => [
+		button(words.shuffle, { run: () => choose({ ...randomDesign(parts), background: "", ribbon: edited.ribbon ?? "" }) }),
+		button(words.wear, { className: "act", run: () => submit(edited) }),
+		refusal() && button(words.keepPin, { action, subject: "refused design", run: discard }),
+	]);
+
+	function draw() {
+		const wearer = app.wearer ?? "";
+		const parts = catalogue.value;
+		/** The worn design, or a refused one, with the draft's choices. */
+		const edited = { ...outbox.get(setDesign)?.request.design ?? wornDesign(visit), ...draft };
+		const shown = parts ? completeDesign(parts, edited, wearer) : edited;
+		const rows = parts ? rowsOf(parts, store.state.awards) : [];
+		const ariaLabel = rows.flatMap(row => chosenIn(row, shown)?.name ?? []).join(", ");
+		return h("section", { className: "design" },
+			h("div", { className: "heading" }, h("h1", {}, words.myPin), wearLink()),
+			h("div", { className: "stage" },
+				h("div", { className: "showcase", role: "img", ariaLabel }, pinImage({ design: shown, wearer })),
+				h("p", { role: "status", className: refusal() && "error" }, statusText())),
+			parts && h("div", { className: "choices" },
+				rows.map(row => choiceRow({ key: row.part, row, design: shown, wearer, choose })),
+				drawMenu(parts, edited)));
 	}
 
 	return {
-		element: make("section", { className: "design" }, make("div", { className: "heading" }, make("h1", {}, words.myPin), wearLink()),
-			make("div", { className: "stage" }, preview, status), choices),
-		render,
-		open(signal) {
+		draw,
+		async open() {
 			submitted = false;
-			loadParts().then(parts => {
-				catalogue = parts;
-				if (!signal.aborted) render();
-			}, problem);
+			await catalogue.refresh();
+			if (catalogue.error) problem(catalogue.error);
 		},
 	};
 }

@@ -1,13 +1,17 @@
 /** The controls with which a wearer sets, confirms and removes their email address. See docs/guides/accounts.md. */
 
 import { latinDigits } from "../../lib/code.js";
-import { button, confirmDanger, fill, make } from "../../lib/dom.js";
+import { button, submitButton } from "../../lib/ui/action.js";
+import { confirmDanger } from "../../lib/ui/dialog.js";
+import { h } from "../../lib/ui/draw.js";
+import { bind } from "../../lib/ui/edits.js";
 import common from "../../words/companion.js";
 import emailWords from "../../words/email.js";
 import { confirmEmail, othersUseAddress, setEmail, suggestedAddress } from "../model/email.js";
 import { setDismissed } from "../model/suggestions.js";
 import { aboutDigits, addressInput, areDigitsSent, emailDialog, withAddress } from "./emailform.js";
 import { box } from "./form.js";
+import { Invalid } from "./invalid.js";
 import { toast } from "./screen.js";
 
 /**
@@ -34,61 +38,90 @@ function proceed(visit, state, dialog) {
 
 /** @param {Visit} visit @param {Dialog} dialog @param {EmailState} pending */
 function askForDigits(visit, dialog, pending) {
-	const { store, signal } = visit, { pendingAddress: address, pendingChoices: choices } = pending;
-	const input = make("input", { name: "digits", autocomplete: "one-time-code", inputMode: "numeric" });
-	const about = make("span", { ariaLive: "polite" }), status = make("small", { role: "status" });
+	const { pendingAddress: address, pendingChoices: choices } = pending;
+	const { action } = dialog;
 	let hint = words.spam;
-	/** Follows the message's progress, which the stream reports. */
-	function render() {
-		if (!input.isConnected) return store.removeEventListener("change", render);
-		const stored = store.state.account?.email, email = stored?.pendingAddress === address ? stored : pending;
-		fill(about, email.pendingDelivery ?? "", () => [aboutDigits(email)]);
-		fill(status, [hint, areDigitsSent(email)], () => areDigitsSent(email) ? [new Text(hint)] : []);
+
+	/** The message's progress, which the stream reports. */
+	function progress() {
+		const stored = visit.store.state.account?.email;
+		return stored?.pendingAddress === address ? stored : pending;
 	}
-	async function confirm() {
-		const digits = latinDigits(input.value).replace(/\D/g, "");
-		if (digits.length !== 6) return dialog.setError(words.badDigits); // it would use up an attempt
+
+	/** @param {string} typed */
+	async function submit(typed) {
+		const digits = latinDigits(typed).replace(/\D/g, "");
+		if (digits.length !== 6) throw new Invalid(words.badDigits); // it would use up an attempt
 		proceed(visit, await confirmEmail(visit, digits), dialog);
 	}
+
 	async function sendAgain() {
 		pending = await setEmail(visit, address, choices);
 		if (!pending.pendingAddress) return proceed(visit, pending, dialog);
 		hint = areDigitsSent(pending) ? words.sentAgain : words.spam;
-		render();
 	}
-	dialog.show({ title: words.check, about, label: words.digits, input },
-		dialog.action(words.confirm, confirm, { type: "submit", className: "act" }), status,
-		make("menu", {}, dialog.action(words.again, sendAgain), button(words.changeAddress, () => askForAddress(visit, dialog, address, choices))));
-	store.addEventListener("change", render, { signal });
-	render();
+
+	dialog.show({
+		title: words.check,
+		about: () => h("span", { ariaLive: "polite" }, aboutDigits(progress())),
+		label: words.digits,
+		input: { name: "digits", autocomplete: "one-time-code", inputMode: "numeric" },
+		submit,
+		controls: () => [
+			submitButton(words.confirm, { type: "submit", action }),
+			h("small", { role: "status" }, areDigitsSent(progress()) && hint),
+			h("menu", {},
+				button(words.again, { subject: address, action, run: sendAgain }),
+				button(words.changeAddress, { run: () => askForAddress(visit, dialog, address, choices) })),
+		],
+	});
 }
 
 /** @param {Visit} visit @param {Dialog} dialog @param {string} address @param {EmailChoices} [choices] */
 function askForAddress(visit, dialog, address, choices = everyUse) {
-	const { store } = visit, { address: confirmed = "", pendingAddress } = store.state.account?.email ?? {};
-	const input = addressInput(address), boxes = uses.map(use => box(words.uses[use], !!choices[use]));
-	async function save() {
-		const [signIn, requests, contacts] = boxes.map(({ input }) => input.checked), typed = input.value.trim();
-		if (!typed.normalize("NFKC").includes("@")) return dialog.setError(words.badAddress); // an empty one would remove the address
-		if (!signIn && !requests && !contacts) return dialog.setError(words.needsUse);
+	const { address: confirmed = "", pendingAddress } = visit.store.state.account?.email ?? {};
+	const removable = confirmed || pendingAddress;
+	const { action } = dialog;
+	const ticked = { signIn: !!choices.signIn, requests: !!choices.requests, contacts: !!choices.contacts };
+
+	/** @param {string} typed */
+	async function submit(typed) {
+		const chosen = { ...ticked };
+		if (!typed.normalize("NFKC").includes("@")) throw new Invalid(words.badAddress); // an empty one would remove the address
+		if (!uses.some(use => chosen[use])) throw new Invalid(words.needsUse);
 		const signsOut = confirmed && typed.toLowerCase() !== confirmed.toLowerCase() && othersUseAddress(visit);
-		if (signsOut && !await confirmDanger(words.changeAsk, [words.signsOut], words.changeAddress, common.no)) return;
-		proceed(visit, await setEmail(visit, typed, { signIn, requests, contacts }), dialog);
+		const question = { title: words.changeAsk, lines: [words.signsOut], confirm: words.changeAddress, cancel: common.no };
+		if (signsOut && !await confirmDanger(question)) return;
+		proceed(visit, await setEmail(visit, typed, chosen), dialog);
 	}
+
 	async function remove() {
-		if (confirmed && !await confirmDanger(words.removeAsk, [words.removeMeans, ...othersUseAddress(visit) ? [words.signsOut] : []], words.remove, common.no)) return;
+		const lines = othersUseAddress(visit) ? [words.removeMeans, words.signsOut] : [words.removeMeans];
+		if (confirmed && !await confirmDanger({ title: words.removeAsk, lines, confirm: words.remove, cancel: common.no })) return;
 		await setEmail(visit, "");
-		setDismissed(store, { email: true, emailAgain: true });
-		dialog.close();
+		setDismissed(visit.store, { email: true, emailAgain: true });
+		await dialog.close();
 	}
-	dialog.show({ title: words.title, about: words.private, label: words.address, input }, make("div", {}, ...boxes.map(({ row }) => row)),
-		make("small", {}, words.mailbox), dialog.action(confirmed ? words.save : words.use, save, { type: "submit", className: "act" }),
-		!!(confirmed || pendingAddress) && dialog.action(words.remove, remove, { className: "danger" }));
+
+	dialog.show({
+		title: words.title,
+		about: () => words.private,
+		label: words.address,
+		input: addressInput(address),
+		submit,
+		controls: () => [
+			h("div", {}, uses.map(use => box(words.uses[use], bind(ticked[use], checked => { ticked[use] = checked; })))),
+			h("small", {}, words.mailbox),
+			submitButton(confirmed ? words.save : words.use, { type: "submit", action }),
+			removable && button(words.remove, { className: "danger", subject: removable, action, run: remove }),
+		],
+	});
 }
 
 /** Opens the dialog at the step that the account has reached. @param {Visit} visit @param {Partial<EmailChoices>} [wanted] uses to tick */
 export function editEmail(visit, wanted) {
-	const email = visit.store.state.account?.email, { address, choices = everyUse } = email ?? {};
+	const email = visit.store.state.account?.email;
+	const { address, choices = everyUse } = email ?? {};
 	if (email?.pendingAddress) askForDigits(visit, emailDialog(visit.signal), email);
 	else askForAddress(visit, emailDialog(visit.signal), address || suggestedAddress(visit), { ...choices, ...wanted });
 }
@@ -100,37 +133,31 @@ export async function useAddress(visit, address) {
 	} catch (error) {
 		const dialog = emailDialog(visit.signal);
 		askForAddress(visit, dialog, address);
-		dialog.fail(error);
+		await dialog.action.run(() => Promise.reject(error));
 	}
 }
 
-/** The part of Me that shows the address. @param {Visit} visit */
-export function emailSection(visit) {
-	const element = make("div", { className: "my-email" });
-	/** @param {Partial<EmailState>} email */
-	const draw = ({ address, choices, pendingAddress, pendingDelivery }) => [make("div", { className: "panel" },
-		address ? make("b", { className: "address" }, address) : !pendingAddress && make("p", {}, words.means),
-		!!address && make("ul", {}, ...uses.filter(use => choices?.[use]).map(use => make("li", {}, words.uses[use]))),
-		!!pendingAddress && make("p", {}, aboutDigits({ pendingAddress, pendingDelivery })),
-		button(pendingAddress ? words.enterDigits : address ? words.change : words.add, () => editEmail(visit), { className: address && !pendingAddress ? "" : "act" }))];
-	const isOffered = () => !!(visit.store.state.games?.sendsMail || visit.store.state.account?.email);
-	return {
-		element, isOffered,
-		render() {
-			const email = visit.store.state.account?.email;
-			fill(element, [isOffered(), email], () => isOffered() ? draw(email ?? {}) : [make("p", {}, words.noMail)]);
-		},
-	};
+/** @param {Visit} visit */
+export const isEmailOffered = ({ store }) => !!(store.state.games?.sendsMail || store.state.account?.email);
+
+/** @param {Visit} visit */
+function drawAddress(visit) {
+	const { address, choices, pendingAddress, pendingDelivery } = visit.store.state.account?.email ?? {};
+	const editLabel = address ? words.change : words.add;
+	return h("div", { className: "panel" },
+		!address && !pendingAddress && h("p", {}, words.means),
+		address && h("b", { className: "address" }, address),
+		address && h("ul", {}, uses.map(use => choices?.[use] && h("li", {}, words.uses[use]))),
+		pendingAddress && h("p", {}, aboutDigits({ pendingAddress, pendingDelivery })),
+		button(pendingAddress ? words.enterDigits : editLabel, { className: address && !pendingAddress ? "" : "act", run: () => editEmail(visit) }));
 }
+
+/** The part of Me that shows the address. @param {Visit} visit */
+export const emailSection = visit => h("div", { className: "my-email" }, isEmailOffered(visit) ? drawAddress(visit) : h("p", {}, words.noMail));
 
 /** A button for the closing notice, while the wearer has not chosen to get their contacts by mail. @param {Visit} visit */
 export function mailContactsButton(visit) {
-	const element = button(words.mailContacts, () => editEmail(visit, { contacts: true }), { hidden: true });
-	return {
-		element,
-		render() {
-			const { account, games } = visit.store.state;
-			element.hidden = !games?.sendsMail || !!account?.email?.choices?.contacts || visit.mustWait && !account?.email?.address;
-		},
-	};
+	const { account, games } = visit.store.state;
+	const hidden = !games?.sendsMail || !!account?.email?.choices?.contacts || visit.mustWait && !account?.email?.address;
+	return button(words.mailContacts, { hidden, run: () => editEmail(visit, { contacts: true }) });
 }

@@ -1,12 +1,13 @@
 /** The lists of people whose names the wearer no longer sees: blocked people, former friends and earlier requests. Each can be reported. */
 
-import { button, fill, make } from "../../lib/dom.js";
+import { button } from "../../lib/ui/action.js";
+import { component, h } from "../../lib/ui/draw.js";
 import companionWords from "../../words/companion.js";
 import formerWords from "../../words/former.js";
 import { setNote } from "../model/outbox.js";
 import { report, reportLabel } from "./complaint.js";
 import { labelOf, portrait } from "./likeness.js";
-import { dateTime } from "./screen.js";
+import { actionMenu, dateTime } from "./screen.js";
 
 /**
  * @import { Pair } from "../../lib/messages.js"
@@ -17,60 +18,85 @@ import { dateTime } from "./screen.js";
 
 const words = { ...companionWords, ...formerWords };
 
+/** @param {FormerContact} person */
+function titleOf({ friend, request }) {
+	if (friend) return words.wasFriend;
+	return request ? words.wasRequest : words.blockedPerson;
+}
+
+/** When the two met or the request arrived, or "". @param {FormerContact} person */
+function contactTime({ friend, request }) {
+	if (friend?.metMs) return words.metAt({ time: dateTime(friend.metMs) });
+	return request ? words.requestAt({ time: dateTime(request.seenMs) }) : "";
+}
+
 /**
  * It never shows a default pin that the wearer has not seen, because the wall may show that pin with a name.
  * @param {Visit} visit @param {FormerContact} person @param {Pair} [block] @returns {Likeness}
  */
-function likenessOf(visit, { wearer, friend, request, pin }, block) {
+function likenessOf(visit, person, block) {
+	const { wearer, friend, pin } = person;
 	const blockedMs = Number(block?.blockedMs);
 	return {
-		title: friend ? words.wasFriend : request ? words.wasRequest : words.blockedPerson,
+		title: titleOf(person),
 		pin: friend && pin?.design ? { wearer, design: pin.design } : undefined,
-		times: [friend?.metMs ? words.metAt({ time: dateTime(friend.metMs) }) : request ? words.requestAt({ time: dateTime(request.seenMs) }) : "",
-			blockedMs ? words.blockedAt({ time: dateTime(blockedMs) }) : ""],
+		times: [contactTime(person), blockedMs ? words.blockedAt({ time: dateTime(blockedMs) }) : ""],
 		note: visit.outbox.get(setNote, wearer)?.request.text ?? friend?.note ?? "",
 	};
 }
 
-/** Names a row's button. The number tells apart people who were met in the same minute. @param {string} action @param {Likeness} likeness @param {number} index */
-const buttonLabel = (action, likeness, index) => `${action}: ${labelOf(likeness)} (${index + 1})`;
-
-/** @param {Visit} visit @param {string} wearer @param {Likeness} likeness @param {number} index @param {...HTMLElement} actions besides Report */
-function row(visit, wearer, likeness, index, ...actions) {
-	const complain = () => report(visit, { wearer, card: {} }, undefined, likeness);
-	return make("li", {}, portrait(likeness),
-		make("menu", {}, ...actions, button(reportLabel, complain, { className: "danger", ariaLabel: buttonLabel(reportLabel, likeness, index) })));
+/**
+ * @param {Visit} visit @param {FormerContact} person
+ * @param {{ number: number, block?: Pair }} options number tells apart the buttons of people who were met in the same minute
+ */
+function row(visit, person, { number, block }) {
+	const { wearer } = person;
+	const likeness = likenessOf(visit, person, block);
+	const name = `${labelOf(likeness)} (${number})`;
+	return h("li", { key: wearer }, portrait(likeness), actionMenu(action => [
+		block && button(words.unblock, {
+			action,
+			ariaLabel: `${words.unblock}: ${name}`,
+			subject: `${wearer} ${block.lastBlock}`,
+			run: () => visit.actions.unblock(block),
+		}),
+		button(reportLabel, {
+			className: "danger",
+			ariaLabel: `${reportLabel}: ${name}`,
+			run: () => report(visit, { wearer, card: {} }, { likeness }),
+		}),
+	]));
 }
 
 /** @param {Visit} visit */
 export function blockedPeople(visit) {
-	const { actions, complaints, store } = visit, list = make("ul", { className: "rows" });
-	const element = make("section", { className: "blocked", hidden: true }, make("h2", {}, words.blocked), list);
-	return {
-		element,
-		render() {
-			const blocked = (store.state.account?.blocked ?? [])
-				.map(pair => ({ pair, likeness: likenessOf(visit, complaints.former.find(pair.wearer) ?? { wearer: pair.wearer }, pair) }));
-			element.hidden = !blocked.length;
-			fill(list, blocked, () => blocked.map(({ pair, likeness }, i) => row(visit, pair.wearer, likeness, i,
-				button(words.unblock, () => actions.unblock(pair), { ariaLabel: buttonLabel(words.unblock, likeness, i) }))));
-		},
-	};
+	const blocked = visit.store.state.account?.blocked ?? [];
+	const rows = blocked.map((block, i) => {
+		const person = visit.complaints.former.find(block.wearer) ?? { wearer: block.wearer };
+		return row(visit, person, { number: i + 1, block });
+	});
+	return h("section", { className: "blocked", hidden: !blocked.length }, h("h2", {}, words.blocked), h("ul", { className: "rows" }, rows));
 }
 
-/** It is closed at first, so that nobody is confronted with a person who has gone. @param {Visit} visit */
-export function formerContacts(visit) {
-	const { complaints, store, taps } = visit, list = make("ul", { className: "rows" });
-	const element = make("details", { className: "former", hidden: true, ontoggle: render }, make("summary", {}, words.formerTitle), make("p", {}, words.formerMeans), list);
+const formerSection = component((/** @type {{ visit: Visit }} */ { visit }) => {
+	const { complaints, store, taps } = visit;
+	let open = false;
 
-	function render() {
+	/** @param {{ target: HTMLDetailsElement }} event */
+	function ontoggle({ target }) {
+		open = target.open;
+	}
+
+	return () => {
 		const blocked = store.state.account?.blocked ?? []; // their rows come first on the same page
 		const listed = new Set([...store.friends, ...blocked, ...taps?.state.received ?? []].map(({ wearer }) => wearer));
 		const people = complaints.former.all.filter(({ wearer, friend, request }) => (friend || request) && !listed.has(wearer));
-		const shown = element.open ? people.map(person => ({ wearer: person.wearer, likeness: likenessOf(visit, person) })) : [];
-		element.hidden = !people.length;
-		fill(list, [shown, blocked.length], () => shown.map(({ wearer, likeness }, i) => row(visit, wearer, likeness, blocked.length + i)));
-	}
+		return h("details", { className: "former", hidden: !people.length, ontoggle },
+			h("summary", {}, words.formerTitle),
+			h("p", {}, words.formerMeans),
+			h("ul", { className: "rows" }, open && people.map((person, i) => row(visit, person, { number: blocked.length + i + 1 }))));
+	};
+});
 
-	return { element, render };
-}
+/** It is closed at first, so that nobody is confronted with a person who has gone. @param {Visit} visit */
+export const formerContacts = visit => formerSection({ visit });

@@ -1,113 +1,131 @@
 /** The Friends screen: the pin board, the album of teams or the list, with a search. The newest person comes first. */
 
 import { kindOf } from "../../lib/contact.js";
-import { arrange, bar, button, fill, make } from "../../lib/dom.js";
 import { searchable, terms } from "../../lib/search.js";
+import { button } from "../../lib/ui/action.js";
+import { h } from "../../lib/ui/draw.js";
+import { bind } from "../../lib/ui/edits.js";
 import words from "../../words/friends.js";
 import waitingWords from "../../words/waiting.js";
 import { albumOf, teamOf } from "../model/album.js";
 import { friendsCSV } from "../model/csv.js";
 import { everyone, isContact, isWaiting, noteAbout } from "../model/waiting.js";
+import { bar } from "./bar.js";
 import { saveButton } from "./contact.js";
-import { download } from "./download.js";
+import { download, downloadHelp } from "./download.js";
 import { earlierContacts } from "./earlier.js";
 import { formerContacts } from "./former.js";
-import { friendRow } from "./friend.js";
+import { friendList } from "./friendlist.js";
 import { pinBoard, teamAlbum } from "./pinboard.js";
 import { closingNotice, recapLink, whenDeleted } from "./schedule.js";
-import { setText } from "./screen.js";
-import { waitingRow } from "./waiting.js";
+import { actionMenu } from "./screen.js";
 import { ownPin } from "./wearing.js";
 
-/** @import { Person } from "../model/waiting.js" */
+/**
+ * @import { Visit } from "../model/visit.js"
+ * @import { Person } from "../model/waiting.js"
+ * @typedef {ReturnType<typeof select>} Selection
+ */
 
-const texts = waitingWords.awaited;
 const layouts = /** @type {const} */ (["people", "teams", "list"]);
-/** How many rows the list adds at a time. */
-const pageSize = 50;
+/** Each person's searchable text, and the note that it includes. @type {WeakMap<Person, { note: string, text: string }>} */
+const indexed = new WeakMap();
 
-/** @param {import("../model/visit.js").Visit} visit @returns {import("./screen.js").View} */
+/** @param {Visit} visit @param {Person} person */
+function searchText(visit, person) {
+	const note = noteAbout(visit, person);
+	const entry = indexed.get(person);
+	if (entry?.note === note) return entry.text;
+	const { card } = person;
+	const team = isWaiting(person) ? undefined : teamOf(person);
+	const handles = (card?.handles ?? []).flatMap(one => [one.label, kindOf(one), one.text, one.kind === "KIND_PHONE" ? one.link : ""]);
+	const text = searchable(card?.name ?? "", [card?.organisation ?? "", team?.name ?? "", card?.note ?? "", note, ...handles]);
+	indexed.set(person, { note, text });
+	return text;
+}
+
+/** Returns the layout, and the people or teams that match a search. @param {Visit} visit @param {string} query */
+function select(visit, query) {
+	const all = everyone(visit);
+	const { teams, collected } = albumOf(visit.store);
+	const chosen = visit.store.state.layout?.name ?? "people";
+	const layout = chosen === "teams" && !teams.length ? "people" : chosen;
+	const inAlbum = layout === "teams";
+	const isEmpty = !all.length && !inAlbum;
+	const wanted = isEmpty ? [] : terms(query);
+	const found = inAlbum ? [] : all.filter(person => wanted.every(term => searchText(visit, person).includes(term)));
+	const foundTeams = inAlbum ? teams.filter(({ team }) => wanted.every(term => searchable(team.name, []).includes(term))) : [];
+	return { layout, inAlbum, isEmpty, searching: wanted.length > 0, all, found, teams, collected, foundTeams };
+}
+
+/** @param {Visit} visit @param {Selection} selection */
+function countText({ store }, { inAlbum, searching, all, found, teams, collected, foundTeams }) {
+	if (searching) return inAlbum ? words.teamsFound({ n: foundTeams.length }) : words.found({ n: found.length });
+	if (inAlbum) return words.teamPins({ n: collected.length, all: teams.length });
+	const friends = store.friends.length;
+	const waiting = all.length - friends;
+	return [friends && words.count({ n: friends }), waiting && waitingWords.awaited.count({ n: waiting })].filter(Boolean).join(" · ");
+}
+
+/** @param {Visit} visit */
+function drawExports(visit) {
+	const place = "friends";
+	const closing = closingNotice(visit, "friends notice"); // it has two of the buttons
+	const saveCSV = () => download(place, { name: "friends.csv", type: "text/csv", content: friendsCSV(visit) });
+	return [
+		closing,
+		actionMenu(action => [
+			!closing && saveButton(visit, { place, action }),
+			button(words.exportCSV, { action, run: saveCSV }),
+			!closing && visit.store.friends.length > 0 && recapLink(),
+		], { className: "exports" }),
+		downloadHelp(place),
+	];
+}
+
+/** @param {Visit} visit @param {Selection} selection */
+const drawSwitcher = ({ store }, { layout, teams }) => h("div", { className: "switcher", role: "group", ariaLabel: words.layout },
+	layouts.map(name => h("button", {
+		type: "button",
+		value: name,
+		ariaPressed: String(name === layout),
+		hidden: name === "teams" && !teams.length,
+		onclick: () => store.set({ layout: { name } }),
+	}, words.layouts[name])));
+
+/** @param {Visit} visit */
+const drawEmpty = visit => h("div", { className: "empty felt" },
+	h("div", { className: "slots" }, h("i"), ownPin(visit), h("i")),
+	h("p", {}, visit.finished ? words.count({ n: 0 }) : words.noFriends),
+	!visit.finished && h("a", { href: "#tap", className: "act" }, words.showCode));
+
+/** @param {Visit} visit @returns {import("./screen.js").View} */
 export function friends(visit) {
-	const { store } = visit, closing = closingNotice(visit), people = pinBoard(visit), album = teamAlbum(visit), mine = ownPin(visit);
-	const list = make("ul", { className: "friends" }), status = make("p", { role: "status" }), progress = make("div", { className: "album-progress" }), keep = make("small");
-	const search = make("input", { type: "search", autocomplete: "off", dir: "auto", oninput: render }), searchLabel = make("span", { className: "unseen" });
-	const find = make("label", { className: "search" }, searchLabel, search);
-	const switches = layouts.map(name => button(words.layouts[name], () => store.set({ layout: { name } }), { value: name }));
-	const switcher = make("div", { className: "switcher", role: "group", ariaLabel: words.layout }, ...switches);
-	const empty = make("div", { className: "empty felt" }, make("div", { className: "slots" }, make("i"), mine.element, make("i")),
-		...visit.finished ? [make("p", {}, words.count({ n: 0 }))] : [make("p", {}, words.noFriends), make("a", { href: "#tap", className: "act" }, words.showCode)]);
-	/** Rows are updated in place, so an open row and its half-typed note survive a refresh. @type {Map<string, { element: HTMLElement, update(person: Person): void }>} */
-	const rows = new Map();
-	/** @type {WeakMap<Person, { note: string, text: string }>} */
-	const indexed = new WeakMap();
-	let limit = pageSize;
-	const more = button(words.more, () => {
-		limit += pageSize;
-		render();
-	}, { className: "more" });
-	const saveAll = saveButton(visit), recap = recapLink(), former = formerContacts(visit);
-	/** @type {HTMLElement} */
-	const csv = button(words.exportCSV, () => download(exports, "friends.csv", "text/csv", friendsCSV(visit)));
-	const exports = make("menu", { className: "exports" }, saveAll, csv, recap);
-	const element = make("section", { className: "collection" });
-	const parts = [make("div", { className: "title" }, make("h1", {}, words.myPins), status), closing.element, exports, switcher, find, progress, empty,
-		people.element, album.element, list, more, keep, former.element];
+	const { store } = visit;
+	let query = "";
 
-	/** @param {Person} friend */
-	function textOf(friend) {
-		const { card } = friend, note = noteAbout(visit, friend), team = isWaiting(friend) ? undefined : teamOf(friend);
-		let entry = indexed.get(friend);
-		if (entry?.note !== note) {
-			const handles = (card?.handles ?? []).flatMap(h => [h.label, kindOf(h), h.text, h.kind === "KIND_PHONE" ? h.link : ""]);
-			indexed.set(friend, entry = { note, text: searchable(card?.name ?? "", [card?.organisation ?? "", team?.name ?? "", card?.note ?? "", note, ...handles]) });
-		}
-		return entry.text;
+	/** @param {string} label */
+	const drawSearch = label => h("label", { className: "search" },
+		h("span", { className: "unseen" }, label),
+		h("input", { type: "search", autocomplete: "off", dir: "auto", placeholder: label, ...bind(query, text => { query = text; }) }));
+
+	function drawCollection() {
+		const selection = select(visit, query);
+		const { layout, inAlbum, isEmpty, all, found, teams, collected, foundTeams } = selection;
+		return [
+			h("div", { className: "title" }, h("h1", {}, words.myPins), h("p", { role: "status" }, countText(visit, selection))),
+			all.some(person => isContact(visit, person)) && drawExports(visit),
+			(all.length > 0 || teams.length > 0) && drawSwitcher(visit, selection),
+			!isEmpty && drawSearch(inAlbum ? words.searchTeams : words.search),
+			h("div", { className: "album-progress" }, inAlbum && bar(collected.length / teams.length)),
+			isEmpty && drawEmpty(visit),
+			pinBoard(visit, layout === "people" ? found : []),
+			teamAlbum(visit, foundTeams),
+			friendList({ visit, all, found: layout === "list" ? found : [] }),
+			store.friends.length > 0 && !inAlbum && h("small", {}, store.state.friends?.withoutCards ? words.cardsLater : whenDeleted(visit)),
+			formerContacts(visit),
+		];
 	}
 
-	/** @param {Person[]} all @param {Person[]} found */
-	function renderList(all, found) {
-		const page = new Set(found.slice(0, limit)), editing = document.activeElement?.localName === "textarea" && document.activeElement.closest("li"); // that row stays
-		const keyOf = (/** @type {Person} */ person) => isWaiting(person) ? `waiting ${person.id}` : person.wearer;
-		arrange(list, all.filter(person => page.has(person) || rows.get(keyOf(person))?.element === editing).map(person => {
-			/** @type {NonNullable<ReturnType<typeof rows.get>>} */
-			const shown = rows.get(keyOf(person)) ?? (isWaiting(person) ? waitingRow(visit) : friendRow(visit, person));
-			rows.set(keyOf(person), shown);
-			shown.update(person);
-			return [keyOf(person), () => shown.element];
-		}));
-	}
-
-	function render() {
-		if (!store.state.friends) return;
-		if (!status.isConnected) element.prepend(...parts);
-		const all = everyone(visit), { length } = store.friends, { teams, collected: { length: collected } } = albumOf(store), chosen = store.state.layout?.name ?? "people";
-		const layout = chosen === "teams" && !teams.length ? "people" : chosen, inAlbum = layout === "teams";
-		find.hidden = !all.length && !inAlbum;
-		const wanted = find.hidden ? [] : terms(search.value), matches = (/** @type {() => string} */ text) => wanted.every(term => text().includes(term));
-		const found = inAlbum ? [] : all.filter(friend => matches(() => textOf(friend)));
-		const pages = inAlbum ? teams.filter(({ team }) => matches(() => searchable(team.name, []))) : [];
-		people.render(layout === "people" ? found : []);
-		renderList(all, layout === "list" ? found : []);
-		album.render(pages);
-		fill(progress, inAlbum && collected / teams.length, () => inAlbum ? [bar(collected / teams.length)] : []);
-
-		for (const one of switches) Object.assign(one, { ariaPressed: String(one.value === layout), hidden: one.value === "teams" && !teams.length });
-		setText(searchLabel, search.placeholder = inAlbum ? words.searchTeams : words.search);
-		setText(status, inAlbum ? wanted.length ? words.teamsFound({ n: pages.length }) : words.teamPins({ n: collected, all: teams.length })
-			: wanted.length ? words.found({ n: found.length }) : [length && words.count({ n: length }), all.length > length && texts.count({ n: all.length - length })].filter(Boolean).join(" · "));
-		setText(keep, store.state.friends.withoutCards ? words.cardsLater : whenDeleted(visit));
-		more.hidden = layout !== "list" || found.length <= limit;
-		exports.hidden = !all.some(person => isContact(visit, person));
-		keep.hidden = !length || inAlbum;
-		switcher.hidden = !all.length && !teams.length;
-		empty.hidden = all.length > 0 || inAlbum;
-		if (!empty.hidden) mine.render();
-		closing.render();
-		saveAll.hidden = !closing.element.hidden; // the notice has both buttons
-		recap.hidden = saveAll.hidden || !length;
-		former.render();
-	}
-
-	element.append(earlierContacts());
-	return { element, render };
+	return { draw: () => h("section", { className: "collection" }, store.state.friends && drawCollection(), earlierContacts()) };
 }

@@ -4,40 +4,59 @@ import { Refused, call, persist } from "../../lib/api.js";
 import { App, isLost } from "../../lib/app.js";
 import { BluetoothPin } from "../../lib/bluetooth.js";
 import { parseCode } from "../../lib/code.js";
-import { button, confirmDanger, make } from "../../lib/dom.js";
 import { checkEvent } from "../../lib/event.js";
 import { slot, withNode } from "../../lib/message.js";
 import { SoftwarePin } from "../../lib/pin.js";
 import { change, get } from "../../lib/store.js";
+import { button } from "../../lib/ui/action.js";
+import { confirmDanger } from "../../lib/ui/dialog.js";
+import { h } from "../../lib/ui/draw.js";
+import { Resource } from "../../lib/ui/resource.js";
 import companionWords from "../../words/companion.js";
 import emailWords from "../../words/email.js";
 import tradeWords from "../../words/trading.js";
 import { fetchViews, loadViews } from "../loadviews.js";
 import { holdOffer, signCode } from "../model/address.js";
 import { handoverFlag, inAppWarning, joinedElsewhere, linkWithOffer } from "./browsers.js";
+import { retryStatus } from "./connection.js";
 import { explained } from "./explained.js";
 import { languageChoice } from "./language.js";
 import { pinForm } from "./pins.js";
 import { isInstalled } from "./platform.js";
 import { scannedNotice } from "./scanned.js";
-import { announce, describe, screen } from "./screen.js";
+import { actionButton, announce, describe, screen } from "./screen.js";
 import { emailLinkButton } from "./signin.js";
 
 /** @typedef {import("../../lib/pin.js").Pin} Pin */
 
 const words = { ...companionWords, ...emailWords };
-const heading = (/** @type {string} */ text) => make("h1", {}, text), paragraph = (/** @type {string} */ text) => make("p", {}, text);
+const heading = (/** @type {import("../../lib/ui/draw.js").Child} */ text) => h("h1", {}, text);
+const paragraph = (/** @type {string} */ text) => h("p", {}, text);
 
-/** Asks for a code or a hardware pin. Entering a code reloads the page. @param {string} notice @param {string} offer the pending scan, or "" @returns {Promise<Pin>} */
+/**
+ * Asks for a code or a hardware pin. Entering a code reloads the page.
+ * @param {string} notice @param {string} offer the pending scan, or "" @returns {Promise<Pin>}
+ */
 export const welcome = (notice, offer) => new Promise(resolve => {
-	const installed = isInstalled(), byEmail = emailLinkButton(resolve, installed), sign = signCode(location.hash) && location.hash;
-	const help = installed ? explained(words.keep.needCode, words.keep.appCode) : explained(words.joinedBefore, words.joinedBeforeHelp);
+	const installed = isInstalled();
+	const sign = signCode(location.hash) && location.hash;
+	const about = installed ? words.keep.appMeans : words.needsCode;
+	const views = new Resource(fetchViews);
 	void checkEvent();
-	void fetchViews().then(views => views && help.after(views.earlierContacts()));
-	screen(heading(installed ? words.keep.appTitle : words.welcome), notice !== "" && make("p", { className: "error", role: "alert" }, notice), inAppWarning(`${location.origin}/${offer || sign}`),
-		!!sign && make("p", { className: "notice sign" }, tradeWords.signJoin, make("br"), make("small", {}, tradeWords.signElsewhere)),
-		offer ? scannedNotice(offer) : paragraph(installed ? words.keep.appMeans : words.needsCode),
-		...installed ? [byEmail, pinForm(resolve)] : [pinForm(resolve), byEmail], help, languageChoice());
+	void views.refresh();
+	screen(() => [
+		heading(installed ? words.keep.appTitle : words.welcome),
+		notice && h("p", { className: "error", role: "alert" }, notice),
+		inAppWarning(`${location.origin}/${offer || sign}`),
+		sign && h("p", { className: "notice sign" }, tradeWords.signJoin, h("br"), h("small", {}, tradeWords.signElsewhere)),
+		offer ? scannedNotice(offer) : paragraph(about),
+		installed && emailLinkButton(resolve, { isMain: true }),
+		pinForm(resolve),
+		!installed && emailLinkButton(resolve),
+		installed ? explained(words.keep.needCode, words.keep.appCode) : explained(words.joinedBefore, words.joinedBeforeHelp),
+		views.value?.earlierContacts(),
+		languageChoice({}),
+	]);
 });
 
 /** Returns a function that shows a hardware pin's pairing digits, or undefined for a phone pin. @param {Pin} pin */
@@ -45,9 +64,8 @@ export async function digitsScreen(pin) {
 	if (!(pin instanceof BluetoothPin)) return undefined;
 	await loadViews(); // they define the element
 	return (/** @type {string} */ digits) => {
-		const display = /** @type {import("./tap.js").Display} */ (document.createElement("pinfold-face"));
-		display.show("prove", digits);
-		screen(heading(words.press), display);
+		const onmount = (/** @type {{ show(scene: string, digits: string): void }} */ display) => display.show("prove", digits);
+		screen(() => [heading(words.press), h("pinfold-face", { onmount })]);
 	};
 }
 
@@ -76,14 +94,16 @@ async function accountOf(pin, signal) {
  * @param {string} code @param {Pin | undefined} current @param {{ signal: AbortSignal, failed: () => void }} options
  */
 async function inspect(code, current, options) {
-	const method = "AccountService/InspectCode", { signal } = options;
+	const method = "AccountService/InspectCode";
+	const { signal } = options;
 	const unlessJoined = (/** @type {unknown} */ error) => {
 		if (error instanceof Refused && (error.metadata.joined || error.metadata.poster)) return error;
 		throw error;
 	};
 	const [found] = await persist(() => Promise.all([call(method, { code }, { signal }).catch(unlessJoined), checkEvent()]), options);
 	const account = current && await accountOf(current, signal);
-	return { account, found: account && !account.lost ? await persist(() => account.app.call(method, { code }, { signal }), options).catch(unlessJoined) : found };
+	if (!account || account.lost) return { account, found };
+	return { account, found: await persist(() => account.app.call(method, { code }, { signal }), options).catch(unlessJoined) };
 }
 
 /** Makes the home screen offer Add a device, unless the wearer is still joining. @param {Pin} pin whose used code was opened again */
@@ -98,8 +118,11 @@ async function offerHandover(pin) {
  * @returns {Promise<{ pin?: Pin, notice?: string }>} the pin to continue with
  */
 export async function openCode(link, current) {
-	const code = parseCode(link), cancel = new AbortController(), { signal } = cancel;
-	const own = code && await SoftwarePin.find(code), offer = await holdOffer();
+	const code = parseCode(link);
+	const cancel = new AbortController();
+	const { signal } = cancel;
+	const own = code && await SoftwarePin.find(code);
+	const offer = await holdOffer();
 	if (own && await get(["poster", own.name])) { // people scan a poster again to get back to their account
 		if (!current) await own.takeUp();
 		return { pin: current ?? own };
@@ -108,15 +131,15 @@ export async function openCode(link, current) {
 	let notice = words.damagedCode;
 	try {
 		if (code) {
-			const status = make("p", { role: "status" });
-			screen(heading(words.checking), status, button(words.no, () => cancel.abort()));
-			const { found, account } = await inspect(code, current, { signal, failed: () => { status.textContent = words.needsConnection; } });
+			const status = retryStatus();
+			screen(() => [heading(words.checking), status.draw(), button(words.no, { run: () => cancel.abort() })]);
+			const { found, account } = await inspect(code, current, { signal, failed: status.failed });
 			if (account && (found instanceof Refused ? found.metadata : found).poster) return { pin: current };
 			if (found instanceof Refused) {
 				if (found.metadata.poster) throw found;
 				if (found.metadata.own && current) return { pin: await offerHandover(current) };
 				if (account && !account.lost) throw found;
-				return { pin: await joinedElsewhere(code, !!found.metadata.movable, offer) };
+				return { pin: await joinedElsewhere(code, { movable: !!found.metadata.movable, offer }) };
 			}
 			if (!found.own || found.kind === "CODE_KIND_DESK") return { pin: await decide(code, found, account, offer) ?? current };
 			notice = words.ownCode;
@@ -133,11 +156,21 @@ export async function openCode(link, current) {
 /** Marks a pin that is to replace a lost one, and so must not start an account of its own. */
 const replacement = "replacement";
 
-/** Warns that another account is open here, and calls leave if the person confirms the switch. @param {string} text @param {() => void} stay @param {() => unknown} leave */
-const askToSwitch = (text, stay, leave) => screen(heading(words.haveAccount), paragraph(text), button(words.keepAccount, stay, { className: "act" }),
-	button(words.switchAccount, async () => {
-		if (await confirmDanger(words.switchAsk, [words.switchMeans], words.switchAccount, words.no)) await leave();
-	}, { className: "danger" }));
+/**
+ * Warns that another account is open here, and calls leave if the person confirms the switch.
+ * @param {string} text @param {{ stay: () => void, leave: () => unknown }} choices
+ */
+function askToSwitch(text, { stay, leave }) {
+	async function confirmSwitch() {
+		if (await confirmDanger({ title: words.switchAsk, lines: [words.switchMeans], confirm: words.switchAccount, cancel: words.no })) await leave();
+	}
+	screen(() => [
+		heading(words.haveAccount),
+		paragraph(text),
+		button(words.keepAccount, { className: "act", run: stay }),
+		actionButton(words.switchAccount, { className: "danger", run: confirmSwitch }),
+	]);
+}
 
 /**
  * Handles the link of a code for which this browser already has a pin, and returns the pin to continue with.
@@ -148,15 +181,33 @@ async function reopen(code, own, current) {
 	const record = await own.record();
 	if (!current) await own.takeUp();
 	if (!current || own.id === current.id) return offerHandover(own);
-	if (record.firstRun === replacement) return await decide(code, { kind: "CODE_KIND_JOIN" }, { app: await App.of(current), lost: true }) ?? current;
+	if (record.firstRun === replacement) return await offerReplacement(code, await App.of(current)) ?? current;
 	if (record.code) return own; // its redemption was interrupted
 	const [now, then] = await Promise.all([App.of(current), App.of(own)]);
 	if (now.wearer && now.wearer === then.wearer) return current; // the account has since moved to a newer pin
-	return new Promise(resolve => askToSwitch(words.earlierAccount, () => resolve(current), async () => {
-		if (await accountOf(own)) await own.takeUp();
-		resolve(own);
+	return new Promise(resolve => askToSwitch(words.earlierAccount, {
+		stay: () => resolve(current),
+		async leave() {
+			if (await accountOf(own)) await own.takeUp();
+			resolve(own);
+		},
 	}));
 }
+
+/** Offers to pair a new pin in place of a lost one. @param {string} code @param {App} app @returns {Promise<Pin | undefined>} */
+const offerReplacement = (code, app) => new Promise(resolve => {
+	async function replace() {
+		const pin = await SoftwarePin.of(code, replacement);
+		await pair(app, pin);
+		resolve(pin);
+	}
+	screen(() => [
+		heading(words.lostNow),
+		paragraph(words.replaceLost),
+		actionButton(words.redeem.CODE_KIND_DEVICE.action, { className: "act", run: replace }),
+		button(words.no, { run: () => resolve(undefined) }),
+	]);
+});
 
 /**
  * @param {string} code @param {Partial<import("../../lib/messages.js").InspectCodeResponse>} inspected
@@ -165,7 +216,11 @@ async function reopen(code, own, current) {
  * @returns {Promise<Pin | undefined>} undefined if the person keeps the current account
  */
 function decide(code, { kind, own, invited, invitedName, movable, poster, emailed }, account, scanned = "") {
+	// An invitation can only start an account.
+	if (account?.lost && kind === "CODE_KIND_JOIN" && !invited) return offerReplacement(code, account.app);
 	const text = emailed ? words.mail.redeem : words.redeem[/** @type {"CODE_KIND_JOIN"} */ (kind)] ?? words.redeem.CODE_KIND_JOIN;
+	const title = poster ? words.poster.title : text.title;
+	const validity = movable ? words.worksAnHour : words.worksOnce;
 	return new Promise(resolve => {
 		const stay = () => resolve(undefined);
 		/** @param {Pin} pin */
@@ -180,21 +235,24 @@ function decide(code, { kind, own, invited, invitedName, movable, poster, emaile
 			await (await App.of(pin)).pairWith(code);
 			await choose(pin);
 		}
-		const offer = () => screen(invitedName ? make("h1", {}, ...withNode(words.hello({ name: slot }), make("bdi", {}, invitedName))) : heading(poster ? words.poster.title : text.title),
-			inAppWarning(linkWithOffer(code, scanned)), paragraph(text.about), !!invited && make("small", {}, words.deskFinds),
-			button(text.action, redeem, { className: "act" }), kind === "CODE_KIND_DESK" && BluetoothPin.offered && button(words.bluetooth, useHardware),
-			account && button(words.no, stay), !!poster && make("small", {}, words.poster.once), !!poster && emailLinkButton(resolve),
-			explained(words.goodToKnow, poster ? words.poster.goBack : movable ? words.worksAnHour : words.worksOnce, !!invitedName && words.notYou,
-				invited && words.deskFindsBy, !isInstalled() && words.usualBrowser),
-			languageChoice());
-		if (account?.lost && kind === "CODE_KIND_JOIN" && !invited) { // an invitation can only start an account
-			screen(heading(words.lostNow), paragraph(words.replaceLost), button(words.redeem.CODE_KIND_DEVICE.action, async () => {
-				const pin = await SoftwarePin.of(code, replacement);
-				await pair(account.app, pin);
-				resolve(pin);
-			}, { className: "act" }), button(words.no, stay));
-		} else if (account && (!account.lost || invited) && !own) {
-			askToSwitch(kind === "CODE_KIND_JOIN" ? words.secondInvitation : words.otherAccount, stay, invited ? offer : redeem);
+		const offer = () => screen(() => [
+			heading(invitedName ? withNode(words.hello({ name: slot }), h("bdi", {}, invitedName)) : title),
+			inAppWarning(linkWithOffer(code, scanned)),
+			paragraph(text.about),
+			invited && h("small", {}, words.deskFinds),
+			actionButton(text.action, { className: "act", run: redeem }),
+			kind === "CODE_KIND_DESK" && BluetoothPin.offered && actionButton(words.bluetooth, { run: useHardware }),
+			account && button(words.no, { run: stay }),
+			!!poster && [h("small", {}, words.poster.once), emailLinkButton(resolve)],
+			explained(words.goodToKnow,
+				poster ? words.poster.goBack : validity,
+				invitedName && words.notYou,
+				invited && words.deskFindsBy,
+				!isInstalled() && words.usualBrowser),
+			languageChoice({}),
+		]);
+		if (account && (!account.lost || invited) && !own) {
+			askToSwitch(kind === "CODE_KIND_JOIN" ? words.secondInvitation : words.otherAccount, { stay, leave: invited ? offer : redeem });
 		} else {
 			offer();
 		}

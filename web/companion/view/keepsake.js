@@ -1,13 +1,16 @@
 /** The first tab of a keepsake: what happened, and saving or deleting the copy. */
 
-import { button, confirmDanger, make } from "../../lib/dom.js";
+import { button } from "../../lib/ui/action.js";
+import { confirmDanger } from "../../lib/ui/dialog.js";
+import { h } from "../../lib/ui/draw.js";
 import friendWords from "../../words/friends.js";
 import words from "../../words/keepsake.js";
 import { contactsOf } from "../model/waiting.js";
 import { saveButton } from "./contact.js";
+import { downloadHelp } from "./download.js";
 import { addressOf } from "./earlier.js";
 import { recapLink } from "./schedule.js";
-import { dateTime } from "./screen.js";
+import { actionMenu, dateTime } from "./screen.js";
 import { ownPin } from "./wearing.js";
 
 const { count, no } = friendWords;
@@ -22,16 +25,31 @@ const { count, no } = friendWords;
  * @returns {import("./screen.js").View}
  */
 export function keepsakeHome(visit, { why, back, remove, signIn }) {
-	const mine = ownPin(visit), { friends: { length }, updatedMs } = visit.store, [title, text] = words.why[why];
-	const element = make("section", { className: "keepsake" }, make("div", { className: "title" }, make("h1", {}, title), make("p", {}, text, " ", updatedMs > 0 && words.updated({ date: dateTime(updatedMs) }))),
-		why === "reopened" && signIn && make("menu", { className: "exports" }, button(words.signIn, signIn, { className: "act" })),
-		make("a", { href: "#friends", className: "felt" }, mine.element, make("strong", {}, count({ n: length }))),
-		make("menu", { className: "exports" }, contactsOf(visit).length > 0 && saveButton(visit), recapLink(), back && make("a", { href: addressOf(), className: "button" }, words.back)),
-		make("small", {}, words.onlyHere),
-		make("h2", {}, words.data),
-		make("menu", { className: "exports" }, why === "finished" && signIn && button(words.serverData, signIn),
-			button(words.remove, async () => {
-				if (await confirmDanger(words.removeAsk, [words.removeMeans], words.removeNow, no)) await remove();
-			}, { className: "danger" })));
-	return { element, render: mine.render };
+	const { store } = visit;
+	const [title, text] = words.why[why];
+	const menu = { className: "exports" };
+
+	async function confirmRemoval() {
+		if (await confirmDanger({ title: words.removeAsk, lines: [words.removeMeans], confirm: words.removeNow, cancel: no })) await remove();
+	}
+
+	const draw = () => h("section", { className: "keepsake" },
+		h("div", { className: "title" },
+			h("h1", {}, title),
+			h("p", {}, text, " ", store.updatedMs > 0 && words.updated({ date: dateTime(store.updatedMs) }))),
+		why === "reopened" && signIn && actionMenu(action => button(words.signIn, { className: "act", action, run: signIn }), menu),
+		h("a", { href: "#friends", className: "felt" }, ownPin(visit), h("strong", {}, count({ n: store.friends.length }))),
+		actionMenu(action => [
+			contactsOf(visit).length > 0 && saveButton(visit, { place: "keepsake", action }),
+			recapLink(),
+			back && h("a", { href: addressOf(), className: "button" }, words.back),
+		], menu),
+		downloadHelp("keepsake"),
+		h("small", {}, words.onlyHere),
+		h("h2", {}, words.data),
+		actionMenu(action => [
+			why === "finished" && signIn && button(words.serverData, { action, run: signIn }),
+			button(words.remove, { className: "danger", action, run: confirmRemoval }),
+		], menu));
+	return { draw };
 }

@@ -1,40 +1,61 @@
 /** The control with which attendees choose their language. */
 
 import { Refused } from "../../lib/api.js";
-import { make } from "../../lib/dom.js";
 import { downloadLanguage } from "../../lib/offline.js";
+import { Action } from "../../lib/ui/action.js";
+import { component, h } from "../../lib/ui/draw.js";
+import { Resource } from "../../lib/ui/resource.js";
 import { lang, languageNames, switchLanguage } from "../../lib/words.js";
 import words from "../../words/language.js";
+import { Invalid } from "./invalid.js";
 import { clearProblems, describe } from "./screen.js";
 
-/**
- * A choice reloads the page, so use this only on screens that a reload restores.
- * @param {{ save: (tag: string) => Promise<unknown>, hasUnsavedCard: () => boolean }} [account] save stores the choice there
- */
-export function languageChoice(account) {
-	const select = make("select", { name: "language", ariaLabel: words.choose },
-		...Object.entries(languageNames).map(([tag, name]) => make("option", { value: tag, lang: tag, selected: tag === lang }, name)));
-	const element = make("label", { className: "language" }, select);
+/** @typedef {{ save?: (tag: string) => Promise<unknown>, hasUnsavedCard?: boolean }} Account save stores the choice there */
 
-	/** @param {string} reason */
-	function refuse(reason) {
-		const failure = make("p", { className: "failure", role: "alert" }, reason);
-		select.value = lang;
-		element.after(failure);
-		failure.scrollIntoView({ block: "nearest" });
+/** @param {unknown} error */
+function explain(error) {
+	if (error instanceof Invalid) return error.message;
+	return error instanceof Refused && !error.passes ? describe(error) : words.offline;
+}
+
+/** @param {Action} action */
+const drawFailure = ({ error }) => !!error
+	&& h("p", { className: "failure", role: "alert", onmount: message => message.scrollIntoView({ block: "nearest" }) }, explain(error));
+
+/** A choice reloads the page, so use this only on screens that a reload restores. */
+export const languageChoice = component((/** @type {Account} */ _) => {
+	const download = new Resource(downloadLanguage);
+	/** Each choice has its own action, because it replaces one that is in progress. */
+	let action = new Action();
+
+	/** @param {string} tag @param {Account} account */
+	async function switchTo(tag, { save, hasUnsavedCard }) {
+		if (hasUnsavedCard) {
+			download.clear();
+			throw new Invalid(words.saveFirst);
+		}
+		await download.open(tag);
+		if (!download.hasKey(tag)) return;
+		if (download.error) throw download.error;
+		await save?.(tag);
+		if (download.hasKey(tag)) switchLanguage(tag);
 	}
 
-	select.addEventListener("change", async () => {
-		const tag = select.value;
+	/** @param {string} tag @param {Account} account */
+	function choose(tag, account) {
 		clearProblems();
-		if (account?.hasUnsavedCard()) return refuse(words.saveFirst);
-		try {
-			await downloadLanguage(tag);
-			if (select.value === tag) await account?.save(tag);
-			if (select.value === tag) switchLanguage(tag); // unless a later choice has replaced this one
-		} catch (error) {
-			refuse(error instanceof Refused && !error.passes ? describe(error) : words.offline);
-		}
-	});
-	return element;
-}
+		action = new Action();
+		return action.run(() => switchTo(tag, account));
+	}
+
+	return account => [
+		h("label", { className: "language" },
+			h("select", {
+				name: "language",
+				ariaLabel: words.choose,
+				value: action.busy && download.key || lang,
+				onchange: event => choose(event.target.value, account),
+			}, Object.entries(languageNames).map(([tag, name]) => h("option", { value: tag, lang: tag }, name)))),
+		drawFailure(action),
+	];
+});

@@ -1,7 +1,7 @@
 /** Shows a person without their card, by what the wearer has already seen or written. */
 
-import { make } from "../../lib/dom.js";
-import { enamelPin } from "../../lib/enamel.js";
+import { h } from "../../lib/ui/draw.js";
+import { pinImage } from "../../lib/ui/pins.js";
 import words from "../../words/former.js";
 
 /**
@@ -13,12 +13,15 @@ import words from "../../words/former.js";
  */
 
 /** The empty place of a pin. */
-export const noPin = () => make("i", { className: "empty-pin", ariaHidden: "true" });
+export const noPin = () => h("i", { className: "empty-pin", ariaHidden: "true" });
 
 /** A likeness in one line, which tells people with the same title apart. @param {Likeness} likeness */
 export const labelOf = ({ title, times }) => [title, times.find(Boolean)].filter(Boolean).join(" · ");
 
 /** @param {Likeness} likeness */
-export const portrait = ({ title, pin, times, note }) => make("div", { className: "former-person" }, pin ? enamelPin(pin) : noPin(),
-	make("div", {}, make("strong", {}, title), ...times.filter(Boolean).map(time => make("small", {}, time)),
-		!!note && make("small", { className: "note" }, words.ownNote, make("bdi", { className: "breakable" }, note))));
+export const portrait = ({ title, pin, times, note }) => h("div", { className: "former-person" },
+	pin ? pinImage(pin) : noPin(),
+	h("div", {},
+		h("strong", {}, title),
+		times.map(time => time && h("small", {}, time)),
+		note && h("small", { className: "note" }, words.ownNote, h("bdi", { className: "breakable" }, note))));

@@ -1,20 +1,20 @@
 /** The card below the QR code that shows whom the wearer has just met or scanned. */
 
-import { button, fill, make } from "../../lib/dom.js";
-import { enamelPin } from "../../lib/enamel.js";
+import { h } from "../../lib/ui/draw.js";
+import { pinImage } from "../../lib/ui/pins.js";
 import companionWords from "../../words/companion.js";
 import friendWords from "../../words/friends.js";
 import meetingWords from "../../words/meeting.js";
 import tradeWords from "../../words/trading.js";
 import { albumOf, teamOf } from "../model/album.js";
 import { recentlyMet } from "../model/sync.js";
-import { findPerson, isWaiting } from "../model/waiting.js";
-import { nameOf, noteField, saveButton } from "./contact.js";
+import { findPerson, idOf, isWaiting } from "../model/waiting.js";
+import { hasLeft, nameOf, saveButton } from "./contact.js";
+import { downloadHelp } from "./download.js";
 import { pinsOf, sharedContacts } from "./friend.js";
-import { find, setText } from "./screen.js";
-import { swapPins } from "./swap.js";
+import { noteField } from "./note.js";
+import { find } from "./screen.js";
 import { emptyPin, waitingName, waitingStatus } from "./waiting.js";
-import { wornDesign } from "./wearing.js";
 
 /**
  * @import { Friend } from "../../lib/messages.js"
@@ -36,89 +36,125 @@ function teamNews(friend, store) {
 	return words.newTeamPin({ n: collected.length, all: teams.length });
 }
 
-/** @param {Visit} visit @param {HTMLElement} [ownPin] from where the wearer's pin leaves */
-export function meeting(visit, ownPin) {
+/** The new friends, newest first, or the person who was scanned after them. @param {Visit} visit @returns {Person[]} */
+function recentPeople(visit) {
+	const { state, friends } = visit.store;
+	const { met } = state;
+	const expires = !document.activeElement?.closest(".meeting"); // not while a note is being written
+	if (met?.scanned) {
+		const person = (!expires || Date.now() - met.scanned.atMs < scannedForMs) && findPerson(visit, met.scanned.id);
+		return person ? [person] : [];
+	}
+	const wearers = new Set(expires ? recentlyMet(state) : met?.wearers);
+	return friends.filter(friend => wearers.has(friend.wearer));
+}
+
+/** @param {Visit} visit @param {Waiting} person */
+const drawWaiting = (visit, person) => [
+	h("div", { className: "person" },
+		h("div", { className: "arrival" }, emptyPin(person)),
+		h("div", {},
+			h("div", { className: "eyebrow" }, h("h2", {}, words.sent)),
+			h("strong", {}, h("bdi", {}, waitingName(person))),
+			h("small", {}, h("bdi", {}, person.card.organisation)))),
+	h("div", {}, h("p", { className: "no-contact" }, waitingStatus(visit, person))),
+];
+
+/** @param {Visit} visit @param {Friend} friend @param {Person[]} recent */
+function drawFriend(visit, friend, recent) {
+	const { store, trading } = visit;
+	const isNew = !store.state.met?.scanned || recentlyMet(store.state).includes(friend.wearer);
+	const relation = isNew ? words.newFriend : words.alreadyFriends;
+	const title = recent.length > 1 ? h("a", { href: "#friends" }, words.newFriends({ n: recent.length })) : relation;
+	const number = store.friends.length - store.friends.indexOf(friend);
+	const organisation = friend.card?.organisation;
+	const news = isNew && [teamNews(friend, store), trading.earnedPack && tradeWords.earned].filter(Boolean).join(" · ");
+	const others = recent.flatMap(other => isWaiting(other) || other.erased || other.wearer === friend.wearer ? [] : [other]);
+	return [
+		h("div", { className: "person" },
+			h("div", { className: "arrival" }, others.slice(0, 2).map(({ design, wearer }) => pinImage({ design, wearer })), pinsOf(friend)),
+			h("div", {},
+				h("div", { className: "eyebrow" }, h("h2", {}, title), " ", h("span", {}, words.pinNumber({ n: number }))),
+				h("strong", {}, h("bdi", {}, nameOf(friend))),
+				h("small", {}, h("bdi", {}, organisation), organisation && news && " · ", news && h("b", {}, news)))),
+		h("div", {}, sharedContacts(visit, friend, { together: true })),
+	];
+}
+
+/** The note and Save contact. @param {Visit} visit @param {Person} person */
+function drawControls(visit, person) {
+	const place = `meeting ${idOf(person)}`;
+	const save = !isWaiting(person) && !person.erased && saveButton(visit, { place, friend: person });
+	return noteField({
+		visit,
+		person,
+		inputProps: { rows: 1, ariaLabel: friendWords.privateNote, placeholder: friendWords.privateNote },
+		layout: ({ input, status }) => [h("menu", {}, h("div", {}, input), h("span", {}, save)), downloadHelp(place), status],
+	});
+}
+
+/** @param {Visit} visit @param {() => void} onswap is called when the card is about to show a new friend */
+export function meeting(visit, onswap) {
 	const { store } = visit;
-	const theirs = make("div", { className: "arrival" }), who = make("div"), shared = make("div"), controls = make("div");
-	const mine = make("p", { className: "no-contact" }, words.youShareNoContact, " ", make("a", { href: "#me/card" }, words.editCard));
-	const next = button("", () => {
-		[held, usedMs] = [false, 0];
-		render();
-	}, { className: "next" });
-	const close = button("×", () => {
+	/** @type {Person[]} */
+	let recent = [];
+	/** The id with which the card's person first appeared. It stays when a waiting person becomes a friend. */
+	let shownID = "";
+	/** Whether the card keeps its person although there is a newer one. */
+	let held = false;
+	let usedMs = 0;
+	let swappedMs = store.state.met?.atMs ?? 0;
+
+	const shownPerson = () => shownID && recent.length > 0 ? findPerson(visit, shownID) : undefined;
+
+	function markUsed() {
+		usedMs = Date.now();
+	}
+
+	function release() {
+		held = false;
+		usedMs = 0;
+	}
+
+	function showNewest() {
+		release();
+		update();
+	}
+
+	function close() {
 		store.set({ met: { wearers: [], atMs: 0 } });
 		find("main").focus({ preventScroll: true });
-	}, { className: "close", ariaLabel: words.close });
-	const element = make("div", { className: "meeting", hidden: true }, close, make("div", { className: "person" }, theirs, who), shared, controls, mine, next);
-	/** @type {{ id: string, note: ReturnType<typeof noteField>, save: HTMLElement } | undefined} */
-	let shown;
-	let usedMs = 0, held = false, swappedMs = store.state.met?.atMs ?? 0;
-	for (const type of ["pointerdown", "input"]) element.addEventListener(type, () => { usedMs = Date.now(); });
-	addEventListener("hashchange", () => { [held, usedMs] = [false, 0]; }, { signal: visit.signal });
-
-	/** The new friends, newest first, or the person who was scanned after them. @returns {Person[]} */
-	function recent() {
-		const { met } = store.state, expires = !element.contains(document.activeElement); // not while a note is being written
-		if (met?.scanned) {
-			const person = (!expires || Date.now() - met.scanned.atMs < scannedForMs) && findPerson(visit, met.scanned.id);
-			return person ? [person] : [];
-		}
-		const wearers = new Set(expires ? recentlyMet(store.state) : met?.wearers);
-		return store.friends.filter(friend => wearers.has(friend.wearer));
 	}
 
-	/** @param {Waiting} person */
-	function showWaiting(person) {
-		const name = waitingName(person), { organisation } = person.card, status = waitingStatus(visit, person);
-		fill(theirs, person.card.name, () => [emptyPin(person)]);
-		fill(who, [name, organisation], () => [make("div", { className: "eyebrow" }, make("h2", {}, words.sent)),
-			make("strong", {}, make("bdi", {}, name)), make("small", {}, make("bdi", {}, organisation))]);
-		fill(shared, status, () => [make("p", { className: "no-contact" }, status)]);
-	}
-
-	/** @param {Friend} friend @param {Person[]} met */
-	function showFriend(friend, met) {
-		const { wearer, card, erased } = friend, isNew = !store.state.met?.scanned || recentlyMet(store.state).includes(wearer);
-		const number = store.friends.length - store.friends.indexOf(friend), organisation = card?.organisation ?? "";
-		const news = isNew ? [teamNews(friend, store), visit.trading.earnedPack && tradeWords.earned].filter(Boolean).join(" · ") : "";
-		const others = met.flatMap(other => other === friend || isWaiting(other) || other.erased ? [] : [{ design: other.design, wearer: other.wearer }]).slice(0, 2);
-		fill(theirs, [wearer, erased, friend.design, teamOf(friend), others], () => [...others.map(enamelPin), pinsOf(friend)]);
-		fill(who, [wearer, erased, card, met.length, number, news, isNew], () => [
-			make("div", { className: "eyebrow" },
-				make("h2", {}, met.length > 1 ? make("a", { href: "#friends" }, words.newFriends({ n: met.length })) : isNew ? words.newFriend : words.alreadyFriends), " ",
-				make("span", {}, words.pinNumber({ n: number }))),
-			make("strong", {}, make("bdi", {}, nameOf(friend))),
-			make("small", {}, make("bdi", {}, organisation), !!organisation && !!news && " · ", !!news && make("b", {}, news))]);
-		fill(shared, ...sharedContacts(visit, friend, true));
-	}
-
-	function render() {
-		const met = recent(), idOf = (/** @type {Person} */ person) => isWaiting(person) ? person.id : person.wearer;
-		element.hidden = !met.length;
-		if (!met.length) return;
-		const previous = shown && findPerson(visit, shown.id), isPrevious = (/** @type {Person} */ person) => !!previous && idOf(previous) === idOf(person);
-		held = !!previous && !isPrevious(met[0]) && (isWaiting(previous) || met.includes(previous)) && (held || Date.now() - usedMs < inUseMs);
-		const person = held && previous || met[0];
-		if (!shown || !isPrevious(person)) { // the note field stays when a waiting person becomes a friend
-			const note = noteField(visit), label = friendWords.privateNote, save = make("span");
-			Object.assign(note.input, { rows: 1, ariaLabel: label, placeholder: label });
-			controls.replaceChildren(make("menu", {}, make("div", {}, note.input), save), note.status);
-			shown = { id: "", note, save };
-		}
-		shown.id = idOf(person);
-		if (isWaiting(person)) showWaiting(person);
-		else showFriend(person, met);
-		const left = !isWaiting(person) && person.erased, canSave = !isWaiting(person) && !left;
-		fill(shown.save, canSave, () => canSave ? [saveButton(visit, person.wearer)] : []);
-		shown.note.update(person);
-		mine.hidden = left || !store.state.card || visit.sharedCard.handles.length > 0;
-		next.hidden = !held;
-		setText(next, words.nextFriend({ name: nameOf(met[0]) }));
+	/** Chooses the card's person. */
+	function update() {
+		recent = recentPeople(visit);
+		const [newest] = recent;
+		if (!newest) return;
+		const shown = shownPerson();
+		const isNewest = !!shown && idOf(shown) === idOf(newest);
+		const canStay = !!shown && (isWaiting(shown) || recent.includes(shown));
+		held = !isNewest && canStay && (held || Date.now() - usedMs < inUseMs);
+		if (!isNewest && !held) shownID = idOf(newest);
 
 		const atMs = store.state.met?.atMs ?? 0;
-		if (atMs > swappedMs && !held && !isWaiting(person) && ownPin) swapPins(ownPin, enamelPin({ design: wornDesign(visit), wearer: visit.app.wearer ?? "" }), theirs);
+		if (atMs > swappedMs && !held && !isWaiting(newest)) onswap();
 		swappedMs = atMs;
 	}
 
-	return { element, render };
+	/** It returns undefined if there is nobody to show. */
+	function draw() {
+		const person = shownPerson();
+		if (!person) return undefined;
+		const sharesNothing = !hasLeft(person) && store.state.card && !visit.sharedCard.handles.length;
+		return h("div", { className: "meeting", onpointerdown: markUsed, oninput: markUsed },
+			h("button", { type: "button", className: "close", ariaLabel: words.close, onclick: close }, "×"),
+			isWaiting(person) ? drawWaiting(visit, person) : drawFriend(visit, person, recent),
+			h("div", { key: shownID }, drawControls(visit, person)),
+			sharesNothing && h("p", { className: "no-contact" }, words.youShareNoContact, " ", h("a", { href: "#me/card" }, words.editCard)),
+			held && h("button", { type: "button", className: "next", onclick: showNewest }, words.nextFriend({ name: nameOf(recent[0]) })));
+	}
+
+	addEventListener("hashchange", release, { signal: visit.signal });
+	return { update, draw };
 }

@@ -1,7 +1,8 @@
 /** Writes a link to an NFC tag with Web NFC, which only Chrome on Android has. */
 
 import { fromText } from "../../lib/bytes.js";
-import { make } from "../../lib/dom.js";
+import { Action } from "../../lib/ui/action.js";
+import { component, h } from "../../lib/ui/draw.js";
 import badgeWords from "../../words/badge.js";
 import companionWords from "../../words/companion.js";
 
@@ -14,31 +15,41 @@ const messageBytes = link => 5 + fromText(link.replace(/^https?:\/\//, "")).leng
 
 /** Browsers report a locked tag, a full tag and a tag that moved away with the same error. @param {unknown} error @param {string} link */
 function explain(error, link) {
-	const { nfc } = words.badge, name = error instanceof DOMException ? error.name : "";
+	const { nfc } = words.badge;
+	const name = error instanceof DOMException ? error.name : "";
 	const known = { NotAllowedError: nfc.denied, SecurityError: nfc.denied, NotReadableError: nfc.off, NotSupportedError: nfc.unsupported }[name];
 	return known ?? (messageBytes(link) > smallTagBytes ? nfc.tooLong : nfc.failed);
 }
 
-/** Returns the button and its messages, or advice for other browsers. @param {string} link @param {AbortSignal} signal cancels a write */
-export function tagWriter(link, signal) {
-	const Reader = /** @type {{ NDEFReader?: new () => { write(message: object, options: object): Promise<void> } }} */ (globalThis).NDEFReader;
-	if (!Reader) return make("small", {}, words.badge.noNFC);
-	const status = make("p", { role: "status" }), failure = make("p", { className: "error", role: "alert" });
-	/** @type {AbortController | undefined} */
-	let writing;
-	const toggle = make("button", { type: "button", className: "act" }, words.badge.write);
-	toggle.addEventListener("click", async () => {
-		if (writing) return writing.abort();
-		writing = new AbortController();
-		const cancelled = AbortSignal.any([signal, writing.signal]);
-		[toggle.textContent, status.textContent, failure.textContent] = [words.no, words.badge.hold, ""];
+/** @typedef {new () => { write(message: object, options: object): Promise<void> }} Reader */
+
+const writer = component((/** @type {{ link: string, NDEFReader: Reader }} */ { link, NDEFReader }) => {
+	const action = new Action();
+	let attempt = new AbortController();
+	let isWritten = false;
+
+	async function write() {
+		attempt = new AbortController();
+		isWritten = false;
 		try {
-			await new Reader().write({ records: [{ recordType: "url", data: link }] }, { signal: cancelled });
-			status.textContent = words.badge.written;
+			await new NDEFReader().write({ records: [{ recordType: "url", data: link }] }, { signal: attempt.signal });
+			isWritten = true;
 		} catch (error) {
-			[status.textContent, failure.textContent] = ["", cancelled.aborted ? "" : explain(error, link)];
+			if (!attempt.signal.aborted) throw error;
 		}
-		[toggle.textContent, writing] = [words.badge.write, undefined];
-	});
-	return make("div", { className: "tag-writer" }, toggle, status, failure);
+	}
+
+	const start = () => action.run(write);
+	const cancel = () => attempt.abort();
+
+	return () => h("div", { className: "tag-writer", onmount: (_, removed) => removed.addEventListener("abort", cancel) },
+		h("button", { type: "button", className: "act", onclick: action.busy ? cancel : start }, action.busy ? words.no : words.badge.write),
+		h("p", { role: "status" }, action.busy ? words.badge.hold : isWritten && words.badge.written),
+		h("p", { className: "error", role: "alert" }, !!action.error && explain(action.error, link)));
+});
+
+/** The button and its messages, or advice for other browsers. Its removal cancels a write. @param {string} link */
+export function tagWriter(link) {
+	const { NDEFReader } = /** @type {{ NDEFReader?: Reader }} */ (globalThis);
+	return NDEFReader ? writer({ key: link, link, NDEFReader }) : h("small", {}, words.badge.noNFC);
 }

@@ -1,10 +1,13 @@
 /** A picture that the page draws, with the buttons that share and save it. */
 
 import { brand } from "../../lib/brand.js";
-import { button, make, save } from "../../lib/dom.js";
+import { button } from "../../lib/ui/action.js";
+import { h } from "../../lib/ui/draw.js";
+import { Resource } from "../../lib/ui/resource.js";
+import { saveFile } from "../../lib/ui/share.js";
 import words from "../../words/recap.js";
-import { shareOnIOS } from "./download.js";
-import { setText } from "./screen.js";
+import { downloadHelp, shareOnIOS } from "./download.js";
+import { actionMenu } from "./screen.js";
 
 const jpegQuality = 0.93;
 
@@ -21,79 +24,75 @@ function encode(canvas, name, type) {
 	return { url, file: new File([Uint8Array.from(atob(url.slice(url.indexOf(",") + 1)), c => c.charCodeAt(0))], name, { type }) };
 }
 
-const download = (/** @type {File} */ file) => save(file.name, file.type, [file]);
+const download = (/** @type {File} */ file) => saveFile(file.name, file.type, [file]);
 const share = (/** @type {File} */ file) => navigator.share({ files: [file] }).catch(error => error.name === "AbortError" || download(file));
 
 /**
- * Call render to draw the picture if its summary has changed, and close when its screen disappears.
+ * Call update to paint the picture if its summary has changed, and close when its screen disappears.
  * @template Summary
  * @param {object} options
  * @param {string} options.ending the end of the file's name, with .jpg or .png
  * @param {() => Summary} options.summarise returns all that the picture depends on
- * @param {(summary: Summary, signal: AbortSignal) => Promise<HTMLCanvasElement>} options.draw
+ * @param {(summary: Summary, signal: AbortSignal) => Promise<HTMLCanvasElement>} options.paint
  * @param {(summary: Summary) => string} options.alt
  * @param {string} options.placeholder shown until the first picture is ready
  * @param {{ share: string, save: string }} [options.labels] the buttons' accessible names, if a screen has several pictures
  */
-export function savablePicture({ ending, summarise, draw, alt, placeholder, labels }) {
+export function savablePicture({ ending, summarise, paint, alt, placeholder, labels }) {
 	const type = ending.endsWith(".png") ? "image/png" : "image/jpeg";
-	const image = make("img", { hidden: true }), status = make("p", { role: "status" });
 	const canShare = !!navigator.canShare?.({ files: [new File([""], ending, { type })] });
-	/** The summary that is drawn or being drawn, as JSON. */
-	let wanted = "";
-	let drawing = new AbortController();
-	/** Resolves to undefined if the drawing failed or was superseded. @type {Promise<File | undefined> | undefined} */
-	let latest;
+	const picture = new Resource(load, { keepPrevious: true });
+	/** A reopened screen paints its picture again, so a logo that failed to load gets another chance. */
+	let closed = false;
 
 	/** @param {Summary} summary @param {AbortSignal} signal */
-	async function show(summary, signal) {
-		if (image.hidden && !status.textContent) setText(status, placeholder);
+	async function load(summary, signal) {
 		try {
-			const { url, file } = encode(await draw(summary, signal), fileName(ending), type);
-			if (signal.aborted) return undefined;
-			Object.assign(image, { src: url, alt: alt(summary), hidden: false });
-			setText(status, "");
-			return file;
+			const canvas = await paint(summary, signal);
+			return { ...encode(canvas, fileName(ending), type), alt: alt(summary) };
 		} catch (error) {
-			if (signal.aborted) return undefined;
-			console.warn(error);
-			wanted = ""; // the next render tries again
-			image.hidden = true;
-			setText(status, words.failed);
-			return undefined;
+			if (!signal.aborted) console.warn(error);
+			throw error;
 		}
 	}
 
-	function render() {
-		const summary = summarise(), json = JSON.stringify(summary);
-		if (json === wanted) return;
-		wanted = json;
-		drawing.abort();
-		drawing = new AbortController();
-		latest = show(summary, drawing.signal);
+	function update() {
+		const summary = summarise();
+		if (closed || !picture.hasKey(summary)) void picture.open(summary);
+		else if (picture.error) void picture.poll();
+		closed = false;
+	}
+
+	function close() {
+		closed = true;
+		if (picture.loading) picture.clear();
 	}
 
 	/** Waits for the current picture, so that a name that was just switched off is never sent. @param {(file: File) => unknown} send */
 	async function withFile(send) {
-		render();
-		let awaited, file;
-		while (awaited !== latest) file = await (awaited = latest);
-		if (file) await send(file);
+		update();
+		while (picture.loading) await new Promise(resolve => picture.addEventListener("change", resolve, { once: true }));
+		if (picture.value && !picture.error) await send(picture.value.file);
 	}
 
-	/** @type {HTMLElement} */
-	const saver = button(words.save, () => withFile(async file => await shareOnIOS(saver, file, words.chooseSaveImage) || download(file)),
-		{ className: canShare ? "" : "act", ariaLabel: labels?.save });
+	/** @param {File} file */
+	async function save(file) {
+		if (!await shareOnIOS(ending, file, words.chooseSaveImage)) download(file);
+	}
 
-	return {
-		figure: make("figure", { className: "felt" }, status, image),
-		menu: make("menu", {},
-			canShare && button(words.share, () => withFile(share), { className: "act", ariaLabel: labels?.share }),
-			saver),
-		render,
-		close() {
-			drawing.abort();
-			wanted = ""; // a logo that failed to load gets another chance
-		},
-	};
+	function draw() {
+		const { value, error } = picture;
+		return [
+			h("figure", { className: "felt" },
+				h("p", { role: "status" }, error ? words.failed : !value && placeholder),
+				h("img", { src: value?.url, alt: value?.alt, hidden: !value || !!error })),
+			actionMenu(action => [
+				canShare && button(words.share, { className: "act", ariaLabel: labels?.share, run: () => withFile(share) }),
+				button(words.save, { action, className: canShare ? "" : "act", ariaLabel: labels?.save, run: () => withFile(save) }),
+			]),
+			downloadHelp(ending),
+		];
+	}
+
+	return { draw, update, close };
 }

@@ -4,53 +4,72 @@ import { call } from "../../lib/api.js";
 import { parseBadge } from "../../lib/badge.js";
 import { BluetoothPin } from "../../lib/bluetooth.js";
 import { parseCode } from "../../lib/code.js";
-import { button, make } from "../../lib/dom.js";
 import { SoftwarePin } from "../../lib/pin.js";
+import { Action, button, form, submitButton, withAction } from "../../lib/ui/action.js";
+import { component, h, redraw } from "../../lib/ui/draw.js";
+import { bind } from "../../lib/ui/edits.js";
 import badgeWords from "../../words/badge.js";
 import words from "../../words/companion.js";
-import { describe } from "./screen.js";
+import { Invalid } from "./invalid.js";
+import { actionButton, describe, failure } from "./screen.js";
 
-/**
- * A form that accepts any kind of code, or its link. A valid code opens the join screen, where a button spends it.
- * @param {(pin: BluetoothPin) => unknown} chosen receives a hardware pin
- */
-export function pinForm(chosen) {
-	const error = make("p", { id: "code-error", className: "error", role: "alert" });
-	const input = make("input", { name: "code", autocomplete: "off", autocapitalize: "characters", spellcheck: false, placeholder: "XXXX-XXXX-XXXX-XXXX" });
-	const setError = (text = "") => {
-		error.textContent = text;
-		input.ariaInvalid = String(text !== "");
-	};
-	input.setAttribute("aria-describedby", error.id);
-	input.addEventListener("input", () => setError());
+/** @typedef {(pin: BluetoothPin) => unknown} Chosen receives a hardware pin */
 
-	async function submit() {
-		const code = parseCode(input.value);
-		if (!code) return setError(parseBadge(input.value) ? badgeWords.badge.notACode : words.notACode);
-		try {
-			if (!await SoftwarePin.find(code)) await call("AccountService/InspectCode", { code }).catch(refusal => {
-				if (!refusal.metadata?.joined || code === parseCode(location.hash)) throw refusal; // a used invitation has its own screen
-			});
-			location.hash = `pin=${code}`;
-		} catch (failure) {
-			setError(describe(failure));
-		}
-	}
+/** Opens the join screen if a text has a valid code. @param {string} text */
+async function useCode(text) {
+	const code = parseCode(text);
+	if (!code) throw new Invalid(parseBadge(text) ? badgeWords.badge.notACode : words.notACode);
+	if (!await SoftwarePin.find(code)) await call("AccountService/InspectCode", { code }).catch(refusal => {
+		if (!refusal.metadata?.joined || code === parseCode(location.hash)) throw refusal; // a used invitation has its own screen
+	});
+	location.hash = `pin=${code}`;
+}
 
-	return make("form", { onsubmit: event => event.preventDefault() }, make("label", {}, words.code, input), error,
-		button(words.useCode, submit, { type: "submit", className: "act" }),
-		BluetoothPin.offered && button(words.bluetooth, async () => chosen(await BluetoothPin.choose())));
+/** @param {unknown} error */
+const explain = error => error instanceof Invalid ? error.message : describe(error);
+
+const codeForm = component((/** @type {{ chosen: Chosen }} */ _) => {
+	const action = new Action();
+	let typed = "";
+
+	const drawInput = () => h("input", {
+		name: "code",
+		autocomplete: "off",
+		autocapitalize: "characters",
+		spellcheck: false,
+		placeholder: "XXXX-XXXX-XXXX-XXXX",
+		ariaInvalid: String(!!action.error),
+		"aria-describedby": "code-error",
+		...bind(typed, text => {
+			typed = text;
+			action.dismiss();
+		}),
+	});
+
+	return ({ chosen }) => form({ action, run: () => useCode(typed) },
+		h("label", {}, words.code, drawInput()),
+		h("p", { id: "code-error", className: "error", role: "alert" }, !!action.error && explain(action.error)),
+		submitButton(words.useCode, { type: "submit", action }),
+		BluetoothPin.offered && actionButton(words.bluetooth, { run: async () => chosen(await BluetoothPin.choose()) }));
+});
+
+/** A form that accepts any kind of code, or its link. A valid code opens the join screen, where a button spends it. @param {Chosen} chosen */
+export const pinForm = chosen => codeForm({ chosen });
+
+/** @param {BluetoothPin} pin */
+function linkStatus({ near, reconnects }) {
+	if (near) return words.pinNear;
+	return reconnects ? words.pinAway : words.pinDisconnected;
 }
 
 /** Says whether a device is near, and looks for it. @param {any} pin a BluetoothPin */
-export function device(pin) {
-	const status = make("p", { role: "status" }), find = button(words.reconnect, () => pin.find(), { className: "act" });
-	const draw = () => {
-		status.textContent = pin.near ? words.pinNear : pin.reconnects ? words.pinAway : words.pinDisconnected;
-		find.hidden = pin.near;
-		if (pin.near) find.parentElement?.querySelector(".failure")?.remove(); // a later attempt has succeeded
-	};
-	pin.addEventListener("link", draw);
-	draw();
-	return make("div", { className: "link" }, status, find);
-}
+export const device = pin => withAction(action => {
+	function followLink() {
+		if (pin.near) action.dismiss(); // a later attempt has succeeded
+		redraw();
+	}
+	return h("div", { className: "link", onmount: (_, signal) => pin.addEventListener("link", followLink, { signal }) },
+		h("p", { role: "status" }, linkStatus(pin)),
+		button(words.reconnect, { className: "act", hidden: pin.near, action, run: () => pin.find() }),
+		failure(action));
+});

@@ -1,6 +1,7 @@
 /** A picture of the wearer's collection, to share or save. */
 
-import { make } from "../../lib/dom.js";
+import { h } from "../../lib/ui/draw.js";
+import { bind } from "../../lib/ui/edits.js";
 import companionWords from "../../words/companion.js";
 import words from "../../words/recap.js";
 import { savablePicture } from "./picture.js";
@@ -9,20 +10,28 @@ import { altText, summarise } from "./recap-summary.js";
 
 /** @param {import("../model/visit.js").Visit} visit @returns {import("./screen.js").View} */
 export function recap(visit) {
-	const named = make("input", { type: "checkbox", checked: true, onchange: render }), naming = make("label", { hidden: true }, named, words.named);
-	const picture = savablePicture({ ending: "recap.jpg", summarise: () => summarise(visit, named.checked), draw: drawRecap, alt: altText, placeholder: words.drawing });
+	let named = true;
+	const picture = savablePicture({
+		ending: "recap.jpg",
+		summarise: () => summarise(visit, named),
+		paint: drawRecap,
+		alt: altText,
+		placeholder: words.drawing,
+	});
 
-	/** @returns {void} */
-	function render() {
-		naming.hidden = !visit.sharedCard.name;
-		picture.render();
+	/** @param {boolean} checked */
+	function setNamed(checked) {
+		named = checked;
+		picture.update();
 	}
 
 	return {
-		element: make("section", { className: "recap" },
-			make("div", { className: "title" }, make("h1", {}, companionWords.views.recap), make("p", {}, words.intro)),
-			picture.figure, picture.menu, naming, make("small", {}, words.hold)),
-		render,
+		draw: () => h("section", { className: "recap" },
+			h("div", { className: "title" }, h("h1", {}, companionWords.views.recap), h("p", {}, words.intro)),
+			picture.draw(),
+			h("label", { hidden: !visit.sharedCard.name }, h("input", { type: "checkbox", ...bind(named, setNamed) }), words.named),
+			h("small", {}, words.hold)),
 		open: signal => signal.addEventListener("abort", picture.close),
+		update: picture.update,
 	};
 }

@@ -1,12 +1,14 @@
 /** The screen that reads a friend's QR code or badge with the camera. It works offline. */
 
-import { ask, button, make } from "../../lib/dom.js";
 import { publicURL } from "../../lib/site.js";
+import { button } from "../../lib/ui/action.js";
+import { ask } from "../../lib/ui/dialog.js";
+import { drawNow, h, redraw } from "../../lib/ui/draw.js";
 import companionWords from "../../words/companion.js";
 import meetingWords from "../../words/meeting.js";
 import { canConnect, offerFragment, signCode } from "../model/address.js";
 import * as camera from "../scan/camera.js";
-import { setText } from "./screen.js";
+import { find } from "./screen.js";
 
 const words = { ...companionWords, ...meetingWords };
 
@@ -20,40 +22,53 @@ const isOurs = text => URL.canParse(text) && [location.origin, new URL(publicURL
 
 /** Asks for a friend's link. An installed app needs this, because the phone opens links in the browser. */
 export async function pasteLink() {
-	const input = make("input", { required: true, autocomplete: "off", autocapitalize: "none", spellcheck: false });
-	input.addEventListener("input", () => input.setCustomValidity(canOpen(input.value) ? "" : words.damagedOffer));
-	if (await ask(words.pasteLink, [], { open: words.proceed }, words.no, make("label", {}, words.link, input))) location.hash = fragmentOf(input.value);
+	let link = "";
+
+	/** @param {{ target: HTMLInputElement }} event */
+	function oninput({ target }) {
+		link = target.value;
+		target.setCustomValidity(canOpen(link) ? "" : words.damagedOffer);
+	}
+
+	const content = () => h("label", {}, words.link,
+		h("input", { required: true, autocomplete: "off", autocapitalize: "none", spellcheck: false, value: link, oninput }));
+	if (await ask({ title: words.pasteLink, content, answers: { open: words.proceed }, cancel: words.no })) location.hash = fragmentOf(link);
 }
 
 /** @returns {import("./screen.js").View} */
 export function scan() {
-	const video = make("video", { ariaHidden: "true" }), status = make("p", { role: "status" }), retry = make("button", { className: "act" }, words.retry);
-	const failure = make("p", { role: "alert" }), viewfinder = make("div", { className: "viewfinder" }, video, status, failure, retry);
+	let status = "";
+	/** @type {{ text: string, retry: () => unknown } | undefined} */
+	let failure;
 
 	/** @param {AbortSignal} signal */
 	async function open(signal) {
-		retry.onclick = () => open(signal);
-		retry.hidden = true;
-		viewfinder.classList.remove("off");
-		setText(failure, "");
-		setText(status, words.aim);
+		failure = undefined;
+		status = words.aim;
+		drawNow();
+		const video = /** @type {HTMLVideoElement} */ (find(".viewfinder video"));
 		try {
 			for await (const text of camera.scan(video, signal)) {
 				if (isOurs(text)) return location.replace(fragmentOf(text));
-				setText(status, words.otherCode);
+				status = words.otherCode;
+				redraw();
 			}
 		} catch (error) {
 			if (signal.aborted) return;
-			setText(failure, words.camera[/** @type {{ problem?: keyof typeof words.camera }} */ (error).problem ?? "failed"]);
-			viewfinder.classList.add("off");
-			retry.hidden = false;
+			const { problem = "failed" } = /** @type {{ problem?: camera.Problem }} */ (error);
+			failure = { text: words.camera[problem], retry: () => open(signal) };
+			redraw();
 		}
 	}
 
-	return {
-		element: make("section", { className: "scan" }, make("h1", {}, words.views.scan), viewfinder,
-			make("menu", {}, make("a", { href: "#tap", className: "back" }, words.showMyQR), button(words.pasteLink, pasteLink))),
-		open,
-		render() {},
-	};
+	const draw = () => h("section", { className: "scan" },
+		h("h1", {}, words.views.scan),
+		h("div", { className: failure ? "viewfinder off" : "viewfinder" },
+			h("video", { ariaHidden: "true" }),
+			h("p", { role: "status" }, status),
+			h("p", { role: "alert" }, failure?.text),
+			failure && h("button", { className: "act", onclick: failure.retry }, words.retry)),
+		h("menu", {}, h("a", { href: "#tap", className: "back" }, words.showMyQR), button(words.pasteLink, { run: pasteLink })));
+
+	return { draw, open };
 }

@@ -1,14 +1,15 @@
 /** What the event's rules and dates mean for the wearer. */
 
-import { make } from "../../lib/dom.js";
+import { h } from "../../lib/ui/draw.js";
 import words from "../../words/companion.js";
 import keepsakeWords from "../../words/keepsake.js";
 import recapWords from "../../words/recap.js";
 import { contactsOf } from "../model/waiting.js";
 import { saveButton } from "./contact.js";
+import { downloadHelp } from "./download.js";
 import { copyLink } from "./earlier.js";
 import { mailContactsButton } from "./email.js";
-import { dateTime, setText } from "./screen.js";
+import { dateTime } from "./screen.js";
 
 /** @import { Visit } from "../model/visit.js" */
 
@@ -33,24 +34,22 @@ export function whenDeleted({ app, finished, store: { state: { games } } }) {
 	if (finished) return keepsakeWords.onlyHere;
 	if (games?.finished) return keepsakeWords.deleted;
 	const ms = Number(games?.cardsKeptUntilMs ?? games?.closesMs ?? 0);
-	return !ms ? words.deletedAfterEvent : ms > app.nowMs ? words.deletedFrom({ date: dateTime(ms) }) : words.deletedAnyTime;
+	if (!ms) return words.deletedAfterEvent;
+	return ms > app.nowMs ? words.deletedFrom({ date: dateTime(ms) }) : words.deletedAnyTime;
 }
 
 /** Returns a link to the recap that looks like a button. */
-export const recapLink = () => make("a", { href: "#recap", className: "button" }, recapWords.offer);
+export const recapLink = () => h("a", { href: "#recap", className: "button" }, recapWords.offer);
 
-/** Offers Save all contacts and the recap on the event's last day and afterwards. @param {Visit} visit */
-export function closingNotice(visit) {
-	const when = make("p"), copy = copyLink(visit), mail = mailContactsButton(visit);
-	const element = make("div", { className: "notice closing", hidden: true }, make("strong", {}, words.keepContacts), when,
-		make("menu", {}, saveButton(visit), recapLink(), mail.element, copy.element));
-	return {
-		element,
-		render(wanted = true) {
-			element.hidden = !wanted || visit.finished || untilClosingMs(visit) > warnMs || !contactsOf(visit).length;
-			setText(when, whenDeleted(visit));
-			if (!element.hidden) copy.render();
-			mail.render();
-		},
-	};
+/**
+ * Offers Save all contacts and the recap on the event's last day and afterwards.
+ * @param {Visit} visit @param {string} place as in downloadHelp
+ */
+export function closingNotice(visit, place) {
+	if (visit.finished || untilClosingMs(visit) > warnMs || !contactsOf(visit).length) return undefined;
+	return h("div", { className: "notice closing" },
+		h("strong", {}, words.keepContacts),
+		h("p", {}, whenDeleted(visit)),
+		h("menu", {}, saveButton(visit, { place }), recapLink(), mailContactsButton(visit), copyLink(visit)),
+		downloadHelp(place));
 }

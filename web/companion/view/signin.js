@@ -1,7 +1,9 @@
 /** Email me a link, for people who have no account in this browser. See docs/guides/accounts.md. */
 
 import { call, persist } from "../../lib/api.js";
-import { button, make } from "../../lib/dom.js";
+import { button, submitButton } from "../../lib/ui/action.js";
+import { component, h } from "../../lib/ui/draw.js";
+import { Resource } from "../../lib/ui/resource.js";
 import emailWords from "../../words/email.js";
 import { clearHash } from "../model/address.js";
 import { addressInput, emailDialog, withAddress } from "./emailform.js";
@@ -9,27 +11,47 @@ import { explained } from "./explained.js";
 import { pinForm } from "./pins.js";
 import { screen } from "./screen.js";
 
-/** @typedef {Parameters<typeof pinForm>[0]} Chosen */
+/** @import { Chosen } from "./pins.js" */
 
 const words = emailWords.mail;
 
 /** Asks for an address, and then for the code that was mailed to it. @param {Chosen} chosen @param {string} address */
 function askForLink(chosen, address) {
-	const dialog = emailDialog(), input = addressInput(address);
-	async function send() {
-		const typed = input.value.trim();
+	const dialog = emailDialog();
+
+	/** @param {string} typed */
+	async function submit(typed) {
 		await call("EmailService/EmailLink", { address: typed });
 		await dialog.close();
 		clearHash(); // if the tab reloads while the mail app is open, it must show a field for the code
-		screen(make("h1", {}, words.check), make("p", { role: "status" }, withAddress(words.linkSent, typed)), pinForm(chosen),
-			button(words.again, () => askForLink(chosen, typed)), explained(words.noMessage, words.noLink));
+		screen(() => [
+			h("h1", {}, words.check),
+			h("p", { role: "status" }, withAddress(words.linkSent, typed)),
+			pinForm(chosen),
+			button(words.again, { run: () => askForLink(chosen, typed) }),
+			explained(words.noMessage, words.noLink),
+		]);
 	}
-	dialog.show({ title: words.link, about: words.linkMeans, label: words.address, input }, dialog.action(words.send, send, { type: "submit", className: "act" }));
+
+	dialog.show({
+		title: words.link,
+		about: () => words.linkMeans,
+		label: words.address,
+		input: addressInput(address),
+		submit,
+		controls: () => submitButton(words.send, { type: "submit", action: dialog.action }),
+	});
 }
 
-/** A button that appears if the event sends mail. @param {Chosen} chosen receives a hardware pin @param {boolean} [main] whether it is the main action */
-export function emailLinkButton(chosen, main = false) {
-	const element = button(words.link, () => askForLink(chosen, ""), { className: main ? "email-link act" : "email-link", hidden: true });
-	persist(() => call("GetGames")).then(({ sendsMail }) => { element.hidden = !sendsMail; }, console.warn);
-	return element;
-}
+const linkButton = component((/** @type {{ chosen: Chosen, isMain: boolean }} */ _) => {
+	const games = new Resource(() => persist(() => call("GetGames")));
+	return ({ chosen, isMain }) => button(words.link, {
+		className: isMain ? "email-link act" : "email-link",
+		hidden: !games.value?.sendsMail,
+		onmount: () => games.refresh(),
+		run: () => askForLink(chosen, ""),
+	});
+});
+
+/** A button that appears if the event sends mail. @param {Chosen} chosen @param {{ isMain?: boolean }} [options] */
+export const emailLinkButton = (chosen, { isMain = false } = {}) => linkButton({ chosen, isMain });

@@ -1,10 +1,11 @@
 /** Steps, day by day. */
 
-import { bar, fill, make } from "../../lib/dom.js";
 import { SoftwarePin } from "../../lib/pin.js";
+import { h, withProps } from "../../lib/ui/draw.js";
 import { locale } from "../../lib/words.js";
 import words from "../../words/awards.js";
 import companionWords from "../../words/companion.js";
+import { bar } from "./bar.js";
 import { pinDisplay } from "./display.js";
 import { board } from "./leaderboard.js";
 
@@ -16,35 +17,45 @@ const hasHardware = ({ pin, store }) => !(pin instanceof SoftwarePin) || !!store
 /** Reports whether the wearer has a step counter, or had one. @param {import("../model/visit.js").Visit} visit */
 export const countsSteps = visit => hasHardware(visit) || !!visit.store.state.days?.days.length;
 
+/** @param {import("../../lib/messages.js").Face} face */
+function drawToday({ today, stepGoal }) {
+	const count = today?.steps ?? 0;
+	return [h("strong", {}, count.toLocaleString(locale)), words.today({ n: count, goal: stepGoal })];
+}
+
+/** @param {{ day: string, steps: number, goalReached: boolean }[]} days @param {number} goal */
+function drawDays(days, goal) {
+	const full = Math.max(1.1 * goal, ...days.map(day => day.steps), 1);
+	const rows = days.map(day => h("li", { key: day.day, className: day.goalReached ? "reached" : "" },
+		h("span", {}, date.format(new Date(day.day))),
+		bar(day.steps / full),
+		h("span", {}, day.steps.toLocaleString(locale), day.goalReached && " ✓")));
+	return h("ol", { className: "days", style: { "--goal": goal / full } }, rows);
+}
+
 /** @param {import("../model/visit.js").Visit} visit @returns {import("./screen.js").View} */
 export function steps(visit) {
 	const { actions, store } = visit;
-	const display = pinDisplay(visit);
-	const today = make("p", { className: "today" });
-	const chart = make("ol", { className: "days" });
-	const ranks = make("div", { className: "ranking" });
-
-	/** @param {{ day: string, steps: number, goalReached: boolean }[]} days @param {number} goal */
-	function drawDays(days, goal) {
-		const full = Math.max(1.1 * goal, ...days.map(day => day.steps), 1);
-		chart.style.setProperty("--goal", String(goal / full));
-		fill(chart, [days, goal], () => days.map(day => make("li", { className: day.goalReached ? "reached" : "" },
-			make("span", {}, date.format(new Date(day.day))), bar(day.steps / full), make("span", {}, day.steps.toLocaleString(locale), day.goalReached && " ✓"))));
-	}
+	/** Each opening of the screen gets a new display, which does not celebrate friends who were made earlier. */
+	let openedMs = 0;
 
 	return {
-		element: make("section", { className: "steps" }, make("h1", {}, companionWords.views.steps), display.element, today, chart, make("h2", {}, words.ranking), ranks),
-		open: display.reset,
-		render() {
+		draw() {
 			const { face, days, stepsStanding } = store.state;
-			display.element.hidden = !hasHardware(visit);
-			if (!face) return;
-			if (!display.element.hidden) display.render();
-			const count = face.today?.steps ?? 0;
-			fill(today, [count, face.stepGoal], () => [make("strong", {}, count.toLocaleString(locale)), new Text(words.today({ n: count, goal: face.stepGoal }))]);
-			drawDays(days?.days ?? [], face.stepGoal);
-			if (stepsStanding) fill(ranks, stepsStanding.places, () => [board(visit, stepsStanding.places, "steps")]);
-			actions.refreshLeaderboard("stepsStanding", count);
+			return h("section", { className: "steps" },
+				h("h1", {}, companionWords.views.steps),
+				hasHardware(visit) && withProps(pinDisplay(visit), { key: openedMs }),
+				h("p", { className: "today" }, face && drawToday(face)),
+				face && drawDays(days?.days ?? [], face.stepGoal),
+				h("h2", {}, words.ranking),
+				h("div", { className: "ranking" }, stepsStanding && board(visit, stepsStanding.places, "steps")));
+		},
+		open() {
+			openedMs = performance.now();
+		},
+		update() {
+			const { face } = store.state;
+			if (face) actions.refreshLeaderboard("stepsStanding", face.today?.steps ?? 0);
 		},
 	};
 }

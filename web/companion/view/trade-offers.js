@@ -1,184 +1,180 @@
-/** The cards of completed trades, open offers and suggested swaps, and the form for any other offer. */
+/** The cards of completed trades, open offers and suggested swaps. */
 
-import { arrange, button, confirmDanger, fill, make } from "../../lib/dom.js";
-import { enamelPin } from "../../lib/enamel.js";
+import { Action, button } from "../../lib/ui/action.js";
+import { component, h } from "../../lib/ui/draw.js";
+import { pinImage } from "../../lib/ui/pins.js";
 import common from "../../words/companion.js";
 import words from "../../words/trading.js";
-import { albumPages, bestSwap, copyToGive, isOwned } from "../model/editions.js";
-import { problem, setText } from "./screen.js";
-import { openSheet } from "./sheet.js";
-import { friendName, friendOf, naming, namingText, pageName, pinName, pinPicture, terms } from "./trade-pin.js";
+import { bestSwap, isOwned } from "../model/editions.js";
+import { failure } from "./screen.js";
+import { compose, mayGive, sendOffer } from "./trade-compose.js";
+import { drawTerms, friendName, friendOf, getting, giving, naming, namingText, subjectOf } from "./trade-pin.js";
 
 /**
- * @import { Spares, TradeOffer } from "../../lib/messages.js"
- * @import { Entry, Swap } from "../model/editions.js"
+ * @import { Copy, Spares, TradeOffer } from "../../lib/messages.js"
+ * @import { Props } from "../../lib/ui/draw.js"
+ * @import { Swap } from "../model/editions.js"
  * @import { Visit } from "../model/visit.js"
- * @import { Side } from "./trade-pin.js"
- * @typedef {[key: string, draw: () => HTMLElement]} Card
- * @typedef {[text: string, work: () => unknown, className: string]} Action
+ * @typedef {{ text: string, className: string, subject?: string, run: () => unknown }} Control
  */
-
-/** How long Accept is ignored after the cards have changed, because another offer may have moved under the finger. */
-const settleMs = 600;
-
-/** Asks before the wearer gives away their only copy. @param {Visit["trading"]} trading @param {Entry | undefined} entry @param {TradeOffer} [offer] */
-const mayGive = async (trading, entry, offer) => !entry || !trading.isLastCopy(entry, offer)
-	|| confirmDanger(words.lastAsk, [words.lastMeans({ name: `\u2068${pinName(entry)}\u2069` })], words.giveAway, common.no);
-
-/** Returns whether the offer was sent. @param {Visit} visit @param {string} friend @param {Entry} give @param {Entry} [get] */
-async function send({ trading }, friend, give, get) {
-	if (!await mayGive(trading, give)) return false;
-	await trading.offer(friend, give, get);
-	return true;
-}
-
-/** @param {Entry | undefined} entry @param {number} [number] of the copy, if an offer names it @returns {Side} */
-const giving = (entry, number) => ({ entry, number: number ?? (entry && copyToGive(entry).number), mark: !!entry && isOwned(entry) && (entry.numbers.length > 1 ? "spare" : "lastCopy") });
-/** @param {Entry | undefined} entry @param {number} [number] @returns {Side} */
-const getting = (entry, number) => ({ entry, number, mark: !!entry && !isOwned(entry) && "new" });
+/**
+ * @typedef {object} Card
+ * @property {string} kind the card's class and, with id, its identity
+ * @property {string} id
+ * @property {string} wearer the friend
+ * @property {typeof words.swapped} sentence the heading
+ * @property {import("./trade-pin.js").Terms} [terms]
+ * @property {string} [note]
+ * @property {Control[]} [controls]
+ */
 
 /** @param {Visit} visit @param {TradeOffer} offer */
 export const otherParty = ({ app }, { sender, recipient }) => sender === app.wearer ? recipient : sender;
 
 /** The sentence about a completed trade. @param {Visit} visit @param {TradeOffer} trade */
-export const doneSentence = ({ app }, { wanted, sender }) => wanted ? words.swapped : sender === app.wearer ? words.gaveTo : words.gotFrom;
-
-/** A list of cards. An error appears below the list, because the card that caused it may disappear. @param {Visit} visit */
-export function tradeCards(visit) {
-	const { app, trading } = visit, element = make("ul", { className: "trade-cards" });
-	let keys = "", settling = 0;
-
-	/**
-	 * @param {string} kind the card's class and, with id, its identity @param {string} id @param {string} wearer
-	 * @param {typeof words.swapped} sentence @param {[Side, Side] | undefined} sides @param {Action[]} actions @param {string} [note] @returns {Card}
-	 */
-	function card(kind, id, wearer, sentence, sides, actions, note = "") {
-		const friend = friendOf(visit, wearer), name = friendName(visit, wearer), label = namingText(sentence, name);
-		const shown = sides?.map(({ entry, number, mark }) => [entry?.id, entry?.name, entry?.design, entry?.limit, number, mark]);
-		/** @param {Action} action */
-		const control = ([text, work, className]) =>
-			button(text, () => Promise.resolve(work()).catch(error => problem(error, element)), { className, ariaLabel: `${text}: ${label}` });
-		return [JSON.stringify([kind, id, name, friend?.design, shown, note, actions.length]), () => make("li", { className: `panel ${kind}` },
-			make("h2", {}, friend && enamelPin({ design: friend.design, wearer }), ...naming(sentence, name)),
-			sides && terms(...sides, kind === "trade-done"), !!note && make("small", {}, note), actions.length > 0 && make("menu", {}, ...actions.map(control)))];
-	}
-
-	/** @param {TradeOffer} trade */
-	function done(trade) {
-		const sides = [trade.copy, trade.returned].map(copy => ({ entry: trading.entries.get(copy?.edition ?? 0), number: copy?.number }));
-		if (trade.sender !== app.wearer) sides.reverse();
-		return card("trade-done", trade.id, otherParty(visit, trade), doneSentence(visit, trade), [sides[0], sides[1]], [[common.done, () => trading.dismiss([trade]), "dismiss"]]);
-	}
-
-	/** @param {TradeOffer} offer */
-	function open(offer) {
-		const { id, copy, sender, recipient } = offer, offered = trading.entries.get(copy?.edition ?? 0), wanted = trading.entries.get(offer.wanted);
-		const end = () => trading.answer(offer, false), possible = !offer.wanted || !!wanted && isOwned(wanted);
-		if (sender === app.wearer) return card("trade-sent", id, recipient, words.offerTo, [giving(offered, copy?.number), getting(wanted)], [[words.withdraw, end, "withdraw"]]);
-		/** @type {Action[]} */
-		const actions = [[words.decline, end, "decline"]];
-		if (possible) actions.push([common.accept, async () => { if (await mayGive(trading, trading.entries.get(offer.wanted), offer)) await trading.answer(offer, true); }, "act accept"]);
-		return card("trade-received", id, sender, offer.wanted ? words.offerFrom : words.giftFrom, [giving(wanted), getting(offered, copy?.number)], actions,
-			possible ? "" : words.refusals.LACKS_WANTED);
-	}
-
-	/** Suggests a swap, or else only offers to choose the pins. @param {string} wearer @param {Swap | undefined} swap @param {number} [wanted] */
-	function suggestion(wearer, swap, wanted) {
-		/** @type {Action[]} */
-		const actions = [[words.choose, () => compose(visit, wearer, swap?.give.id, swap?.get.id ?? wanted), "choose"]];
-		if (swap) actions.push([words.offerSwap, () => send(visit, wearer, trading.entries.get(swap.give.id) ?? swap.give, swap.get), "act send"]);
-		return card("trade-suggested", wearer, wearer, wanted ? words.hasSpare : words.tradeWith, swap && [giving(swap.give), getting(swap.get)], actions);
-	}
-
-	/** Names a friend with a spare, to whom the wearer cannot make an offer now. @param {string} wearer */
-	const holder = wearer => card("trade-holder", wearer, wearer, words.hasSpare, undefined, []);
-
-	function markAccepts() {
-		for (const accept of element.querySelectorAll(".accept")) accept.ariaDisabled = String(settling > 0);
-	}
-
-	/** @param {Card[]} cards */
-	function render(cards) {
-		const before = keys;
-		keys = cards.map(([key]) => key).join();
-		arrange(element, cards);
-		if (before && before !== keys) {
-			clearTimeout(settling);
-			settling = setTimeout(() => { settling = 0; markAccepts(); }, settleMs);
-		}
-		if (settling) markAccepts();
-	}
-
-	return { element, done, open, suggestion, holder, render };
+export function doneSentence({ app }, { wanted, sender }) {
+	if (wanted) return words.swapped;
+	return sender === app.wearer ? words.gaveTo : words.gotFrom;
 }
 
-/** The friends in a response of ListSpares with whom the wearer has no open offer. @param {Visit} visit @param {Spares[]} [spares] */
-export const freeFriends = (visit, spares = []) => spares.filter(({ wearer }) =>
-	visit.store.friends.some(friend => friend.wearer === wearer) && visit.trading.offers.every(offer => otherParty(visit, offer) !== wearer));
+/** @param {Visit} visit @param {TradeOffer} trade @returns {Card} */
+export function doneCard(visit, trade) {
+	const { app, trading } = visit;
+	const { id, copy, returned } = trade;
+	const side = (/** @type {Copy | undefined} */ moved) => ({ entry: trading.entries.get(moved?.edition ?? 0), number: moved?.number });
+	const sent = trade.sender === app.wearer;
+	return {
+		kind: "trade-done",
+		id,
+		wearer: otherParty(visit, trade),
+		sentence: doneSentence(visit, trade),
+		terms: { give: side(sent ? copy : returned), get: side(sent ? returned : copy), done: true },
+		controls: [{ text: common.done, className: "dismiss", subject: id, run: () => trading.dismiss([trade]) }],
+	};
+}
+
+/** @param {Visit} visit @param {TradeOffer} offer @returns {Card} */
+function sentCard({ trading }, offer) {
+	const { id, copy } = offer;
+	return {
+		kind: "trade-sent",
+		id,
+		wearer: offer.recipient,
+		sentence: words.offerTo,
+		terms: { give: giving(trading.entries.get(copy?.edition ?? 0), copy?.number), get: getting(trading.entries.get(offer.wanted)) },
+		controls: [{ text: words.withdraw, className: "withdraw", subject: id, run: () => trading.answer(offer, false) }],
+	};
+}
+
+/** @param {Visit} visit @param {TradeOffer} offer */
+async function acceptOffer(visit, offer) {
+	if (await mayGive(visit, offer.wanted, offer)) await visit.trading.answer(offer, true);
+}
+
+/** @param {Visit} visit @param {TradeOffer} offer @returns {Card} */
+function receivedCard(visit, offer) {
+	const { trading } = visit;
+	const { id, copy } = offer;
+	const wanted = trading.entries.get(offer.wanted);
+	const possible = !offer.wanted || !!wanted && isOwned(wanted);
+	const terms = { give: giving(wanted), get: getting(trading.entries.get(copy?.edition ?? 0), copy?.number) };
+	const subject = `${id} ${subjectOf(terms)}`;
+	const decline = { text: words.decline, className: "decline", subject, run: () => trading.answer(offer, false) };
+	const accept = { text: common.accept, className: "act accept", subject, run: () => acceptOffer(visit, offer) };
+	return {
+		kind: "trade-received",
+		id,
+		wearer: offer.sender,
+		sentence: offer.wanted ? words.offerFrom : words.giftFrom,
+		terms,
+		note: possible ? "" : words.refusals.LACKS_WANTED,
+		controls: possible ? [decline, accept] : [decline],
+	};
+}
+
+/** @param {Visit} visit @param {TradeOffer} offer */
+export const offerCard = (visit, offer) => offer.sender === visit.app.wearer ? sentCard(visit, offer) : receivedCard(visit, offer);
+
+/**
+ * Suggests a swap, or else only offers to choose the pins.
+ * @param {Visit} visit @param {string} wearer @param {{ swap?: Swap, wanted?: number }} options @returns {Card}
+ */
+export function suggestionCard(visit, wearer, { swap, wanted }) {
+	const chosen = { give: swap?.give.id, get: swap?.get.id ?? wanted };
+	const choose = { text: words.choose, className: "choose", run: () => compose(visit, wearer, chosen) };
+	const card = { kind: "trade-suggested", id: wearer, wearer, sentence: wanted ? words.hasSpare : words.tradeWith, controls: [choose] };
+	if (!swap) return card;
+	const terms = { give: giving(swap.give), get: getting(swap.get) };
+	const subject = `${wearer} ${subjectOf(terms)}`;
+	const send = { text: words.offerSwap, className: "act send", subject, run: () => sendOffer(visit, wearer, swap) };
+	return { ...card, terms, controls: [choose, send] };
+}
+
+/** Names a friend with a spare, to whom the wearer cannot make an offer now. @param {string} wearer @returns {Card} */
+export const holderCard = wearer => ({ kind: "trade-holder", id: wearer, wearer, sentence: words.hasSpare });
+
+/** @param {Card} card */
+const cardKey = ({ kind, id }) => `${kind} ${id}`;
+
+/** @param {Visit} visit @param {Card} card @param {Action} action */
+function drawCard(visit, card, action) {
+	const { kind, wearer, sentence, terms, note, controls } = card;
+	const friend = friendOf(visit, wearer);
+	const name = friendName(visit, wearer);
+	/** @param {Control} control */
+	const drawControl = ({ text, ...options }) =>
+		button(text, { ...options, action, key: options.className, ariaLabel: `${text}: ${namingText(sentence, name)}` });
+	return h("li", { key: cardKey(card), className: `panel ${kind}` },
+		h("h2", {}, friend && pinImage({ design: friend.design, wearer }), naming(sentence, name)),
+		terms && drawTerms(terms),
+		note && h("small", {}, note),
+		controls && h("menu", {}, controls.map(drawControl)));
+}
+
+/** A list of cards. An error appears below the list, because the card that caused it may disappear. */
+export const tradeCards = component((/** @type {Props<HTMLUListElement> & { visit: Visit, cards: Card[] }} */ _) => {
+	/** @type {Map<string, Action>} */
+	const actions = new Map();
+
+	/** @param {Card} card */
+	function actionOf(card) {
+		const action = actions.get(cardKey(card)) ?? new Action();
+		actions.set(cardKey(card), action);
+		return action;
+	}
+
+	return ({ visit, cards, ...props }) => [
+		h("ul", { ...props, className: "trade-cards" }, cards.map(card => drawCard(visit, card, actionOf(card)))),
+		Array.from(actions.values(), failure),
+	];
+});
+
+/** The friends in a response of ListSpares with whom the wearer has no open offer. @param {Visit} visit @param {Spares[]} spares */
+export function freeFriends(visit, spares) {
+	const free = new Set(visit.store.friends.map(({ wearer }) => wearer));
+	for (const offer of visit.trading.offers) free.delete(otherParty(visit, offer));
+	return spares.filter(({ wearer }) => free.has(wearer));
+}
+
+/** @param {Visit} visit @param {string} wearer */
+function cardsWith(visit, wearer) {
+	const { trading } = visit;
+	const isTheirs = (/** @type {TradeOffer} */ offer) => otherParty(visit, offer) === wearer;
+	const news = trading.news.filter(isTheirs).slice(-1).map(trade => doneCard(visit, trade));
+	const offers = trading.offers.filter(isTheirs).map(offer => offerCard(visit, offer));
+	if (offers.length > 0 || !trading.owned.length) return [...news, ...offers];
+	const spares = trading.sparesOf(wearer);
+	return [...news, suggestionCard(visit, wearer, { swap: spares && bestSwap(trading.entries, spares) })];
+}
 
 /** The part of a friend's card with the news and offers between the two, or else the best swap. @param {Visit} visit @param {string} wearer */
 export function friendTrade(visit, wearer) {
-	const { trading } = visit, cards = tradeCards(visit), theirs = (/** @type {TradeOffer} */ offer) => otherParty(visit, offer) === wearer;
-	let opened = true;
-	return {
-		element: cards.element,
-		render() {
-			if (visit.finished || trading.barred || !friendOf(visit, wearer)) return cards.render([]);
-			trading.loadSpares(wearer, opened);
-			opened = false;
-			const offers = trading.offers.filter(theirs), spares = trading.spares.get(wearer)?.[0], free = !offers.length && trading.owned.length > 0;
-			cards.render([...trading.news.filter(theirs).slice(-1).map(cards.done), ...offers.map(cards.open),
-				...free ? [cards.suggestion(wearer, spares && bestSwap(trading.entries, spares))] : []]);
-		},
-	};
-}
-
-/** A radio group of pins. The id 0 stands for no pin. @param {string} name @param {string} title @param {(id: number) => void} choose */
-function pinChoice(name, title, choose) {
-	const strip = make("div", { className: "strip" }), hint = make("span");
-	return {
-		element: make("fieldset", {}, make("legend", {}, title, " ", hint), strip),
-		/** @param {(Entry | undefined)[]} options @param {number[]} useful the editions that fill a gap @param {number} chosen @param {string} legend explains their mark */
-		render(options, useful, chosen, legend) {
-			arrange(strip, options.map(entry => {
-				const id = entry?.id ?? 0, marked = useful.includes(id);
-				const label = entry ? [pinName(entry), pageName(entry.series), marked && legend].filter(Boolean).join(", ") : words.gift;
-				return [label + id, () => make("label", { title: label, className: marked ? "useful" : "" },
-					make("input", { type: "radio", name, value: String(id), ariaLabel: label, onchange: () => choose(id) }), entry ? pinPicture(entry) : make("i", { className: "gift" }))];
-			}));
-			for (const input of strip.querySelectorAll("input")) input.checked = input.value === String(chosen);
-			setText(hint, options.some(entry => useful.includes(entry?.id ?? 0)) ? `★ ${legend}` : "");
-		},
-	};
-}
-
-/** Opens the form for a swap or a gift. @param {Visit} visit @param {string} wearer @param {number} [giveID] @param {number} [getID] 0 for a gift */
-function compose(visit, wearer, giveID = 0, getID = 0) {
-	const { store, trading } = visit, heading = make("h2"), preview = make("div");
-	const gives = pinChoice("give", words.give, id => { giveID = id; render(); }), gets = pinChoice("get", words.get, id => { getID = id; render(); });
-	const submit = button("", async () => {
-		const give = trading.entries.get(giveID);
-		if (give && await send(visit, wearer, give, trading.entries.get(getID))) submit.closest("dialog")?.close();
-	}, { className: "act send" });
-
-	/** @returns {string | undefined} */
-	function render() {
-		const { has = [], lacks = [] } = trading.spares.get(wearer)?.[0] ?? {}, name = friendName(visit, wearer);
-		const mine = trading.owned.sort((a, b) => Number(lacks.includes(b.id)) - Number(lacks.includes(a.id)) || Math.sign(a.limit) - Math.sign(b.limit) || b.numbers.length - a.numbers.length);
-		if (trading.barred || !mine.length || !store.friends.some(friend => friend.wearer === wearer)) return undefined;
-		const missing = albumPages(trading.entries).pages.flatMap(page => page.entries).filter(entry => !isOwned(entry) || entry.id === getID)
-			.sort((a, b) => Number(has.includes(b.id)) - Number(has.includes(a.id)));
-		giveID ||= mine[0].id;
-		const give = mine.find(({ id }) => id === giveID), get = missing.find(({ id }) => id === getID);
-		submit.disabled = !give || getID > 0 && !get; // a chosen pin has gone, so the wearer must choose again
-		gives.render(mine, lacks, giveID, words.theyLack);
-		gets.render([undefined, ...missing], has, getID, words.theirSpare);
-		fill(heading, name, () => naming(words.tradeWith, name));
-		fill(preview, [giveID, give?.numbers, getID, submit.disabled], () => [submit.disabled ? make("p", { className: "status" }, words.choose) : terms(giving(give), getting(get))]);
-		setText(submit, getID ? words.offerSwap : words.sendGift);
-		return namingText(words.tradeWith, name);
-	}
-
-	trading.loadSpares(wearer, true);
-	openSheet(visit, [make("div", { className: "compose choices" }, heading, preview, gives.element, gets.element), make("menu", {}, submit)], render);
+	const { trading } = visit;
+	if (visit.finished || trading.barred || !friendOf(visit, wearer)) return tradeCards({ visit, cards: [] });
+	return tradeCards({
+		visit,
+		cards: cardsWith(visit, wearer),
+		onmount: () => trading.loadSpares({ friend: wearer, opened: true }),
+		ondraw: () => trading.loadSpares({ friend: wearer }),
+	});
 }

@@ -1,13 +1,15 @@
 /** The names, labels and pictures that the trading screens share. */
 
-import { make } from "../../lib/dom.js";
-import { enamelPin } from "../../lib/enamel.js";
 import { slot, withNode } from "../../lib/message.js";
+import { h } from "../../lib/ui/draw.js";
+import { pinImage } from "../../lib/ui/pins.js";
 import { locale } from "../../lib/words.js";
 import partWords from "../../words/parts.js";
 import words from "../../words/trading.js";
+import { copyToGive, isOwned } from "../model/editions.js";
 
 /**
+ * @import { Child } from "../../lib/ui/draw.js"
  * @import { Entry } from "../model/editions.js"
  * @import { Visit } from "../model/visit.js"
  */
@@ -29,14 +31,16 @@ export const numberText = ({ limit }, n) => limit ? words.numberOf({ n, all: lim
 /** The days of a place or a series, or "". @param {{ firstDay: string, lastDay: string }} days */
 export function daysText({ firstDay, lastDay }) {
 	if (firstDay && lastDay) return dayFormat.formatRange(new Date(firstDay), new Date(lastDay));
-	return firstDay ? words.from({ date: dayFormat.format(new Date(firstDay)) }) : lastDay && words.until({ date: dayFormat.format(new Date(lastDay)) });
+	if (firstDay) return words.from({ date: dayFormat.format(new Date(firstDay)) });
+	return lastDay && words.until({ date: dayFormat.format(new Date(lastDay)) });
 }
 
-/** An edition's pin. A rare one has a halo. @param {Entry} entry @param {...(Node | false)} marks */
-export const pinPicture = ({ id, design, limit }, ...marks) => make("span", { className: limit ? "copy rare" : "copy" }, enamelPin({ design, edition: id }), ...marks);
+/** An edition's pin. A rare one has a halo. @param {Entry} entry @param {Child} [mark] */
+export const pinPicture = ({ id, design, limit }, mark) =>
+	h("span", { className: limit ? "copy rare" : "copy" }, pinImage({ design, edition: id }), mark);
 
 /** @param {"new" | "rare" | "spare" | "lastCopy"} kind */
-export const chip = kind => make("b", { className: `chip ${kind}` }, words[kind]);
+export const chip = kind => h("b", { className: `chip ${kind}` }, words[kind]);
 
 /** @param {Visit} visit @param {string} wearer */
 export const friendOf = ({ store }, wearer) => store.friends.find(friend => friend.wearer === wearer && !friend.erased);
@@ -48,15 +52,37 @@ export const friendName = (visit, wearer) => friendOf(visit, wearer)?.card?.name
 export const namingText = (sentence, name) => name ? sentence({ name }) : sentence({ name: words.someone }).replace(/\p{L}/u, first => first.toLocaleUpperCase(locale));
 
 /** The parts of a sentence with a name. @param {(values: { name: string }) => string} sentence @param {string} name */
-export const naming = (sentence, name) => name ? withNode(sentence({ name: slot }), make("bdi", {}, name)) : [namingText(sentence, name)];
+export const naming = (sentence, name) => name ? withNode(sentence({ name: slot }), h("bdi", {}, name)) : [namingText(sentence, name)];
 
-/** @typedef {{ entry?: Entry, number?: number, mark?: Parameters<typeof chip>[0] | false }} Side one side of a trade. It has no entry if nothing moves. */
+/**
+ * One side of a trade. It has no entry if nothing moves.
+ * @typedef {{ entry?: Entry, number?: number, mark?: Parameters<typeof chip>[0] | false }} Side
+ * @typedef {{ give: Side, get: Side, done?: boolean }} Terms
+ */
 
-/** Shows what the wearer gives and gets. @param {Side} give @param {Side} get @param {boolean} [done] */
-export function terms(give, get, done) {
-	/** @param {string} label @param {Side} side */
-	const side = (label, { entry, number, mark }) => !!entry && make("div", {}, pinPicture(entry), make("small", {}, label), make("bdi", {}, pinName(entry)),
-		entry.limit > 0 && make("small", {}, number ? numberText(entry, number) : words.rare), !!mark && chip(mark));
-	return make("div", { className: "terms" },
-		side(done ? words.gave : words.give, give), make("i", { className: give.entry && get.entry ? "swap" : "gift" }), side(done ? words.got : words.get, get));
+/** The side that the wearer gives. @param {Entry | undefined} entry @param {number} [number] of the copy, if an offer names it @returns {Side} */
+export function giving(entry, number) {
+	if (!entry) return {};
+	const mark = entry.numbers.length > 1 ? "spare" : "lastCopy";
+	return { entry, number: number ?? copyToGive(entry).number, mark: isOwned(entry) && mark };
 }
+
+/** The side that the wearer gets. @param {Entry | undefined} entry @param {number} [number] @returns {Side} */
+export const getting = (entry, number) => ({ entry, number, mark: !!entry && !isOwned(entry) && "new" });
+
+/** Identifies the copies in a trade, for a button's subject. @param {Terms} terms */
+export const subjectOf = ({ give, get }) => [give.entry?.id, give.number, get.entry?.id, get.number].join();
+
+/** @param {string} label @param {Side} side */
+const drawSide = (label, { entry, number, mark }) => entry && h("div", {},
+	pinPicture(entry),
+	h("small", {}, label),
+	h("bdi", {}, pinName(entry)),
+	entry.limit > 0 && h("small", {}, number ? numberText(entry, number) : words.rare),
+	mark && chip(mark));
+
+/** Shows what the wearer gives and gets. @param {Terms} terms */
+export const drawTerms = ({ give, get, done }) => h("div", { className: "terms" },
+	drawSide(done ? words.gave : words.give, give),
+	h("i", { className: give.entry && get.entry ? "swap" : "gift" }),
+	drawSide(done ? words.got : words.get, get));

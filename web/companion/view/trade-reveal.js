@@ -1,78 +1,120 @@
 /** The full-screen dialogs in which new trading pins turn over: a pack, and the pin of a place. */
 
-import { button, make, showDialog } from "../../lib/dom.js";
+import { Action, button } from "../../lib/ui/action.js";
+import { showDialog } from "../../lib/ui/dialog.js";
+import { focus, h, redraw } from "../../lib/ui/draw.js";
 import common from "../../words/companion.js";
 import words from "../../words/trading.js";
-import { describe, setText } from "./screen.js";
+import { describe } from "./screen.js";
 import { chip, daysText, numberText, pinName, pinPicture } from "./trade-pin.js";
 
 /**
+ * @import { Child } from "../../lib/ui/draw.js"
  * @import { Entry } from "../model/editions.js"
+ * @import { Outcome } from "../model/signs.js"
  * @import { Visit } from "../model/visit.js"
+ * @typedef {Awaited<ReturnType<Visit["trading"]["openPack"]>>} Pack
  */
 
-export const packPicture = () => make("i", { className: "pack", ariaHidden: "true" });
+export const packPicture = () => h("i", { className: "pack", ariaHidden: "true" });
 
-/** A pin that turns over after the earlier ones. @param {Entry} entry @param {number} number @param {"new" | "spare" | undefined} mark @param {number} turn */
-function turning(entry, number, mark, turn) {
-	const item = make("li", {}, pinPicture(entry), make("p", {}, make("bdi", {}, pinName(entry)), make("small", {}, numberText(entry, number)),
-		make("span", {}, entry.limit > 0 && chip("rare"), " ", mark && chip(mark))));
-	item.style.setProperty("--turn", String(turn));
-	return item;
-}
+/** A pin that turns over after the earlier ones. @param {Entry} entry @param {{ number: number, mark?: "new" | "spare", position?: number }} copy */
+const turningPin = (entry, { number, mark, position = 0 }) => h("li", { key: `${entry.id} ${number}`, style: { "--turn": position } },
+	pinPicture(entry),
+	h("p", {},
+		h("bdi", {}, pinName(entry)),
+		h("small", {}, numberText(entry, number)),
+		h("span", {}, entry.limit > 0 && chip("rare"), " ", mark && chip(mark))));
 
-/** Opens the dialog. Its signal aborts when it closes. @param {Visit} visit @param {string} title @param {...HTMLElement} actions besides Done */
-function stage(visit, title, ...actions) {
-	const closed = new AbortController(), close = () => dialog.close();
-	const heading = make("h2", {}, title), pins = make("ul", { ariaLive: "polite" }), status = make("p", { role: "status" });
-	/** @type {HTMLDialogElement} */
-	const dialog = make("dialog", { className: "reveal", ariaLabel: title }, heading, pins, status, make("menu", {}, ...actions, button(common.done, close, { className: "done" })));
-	visit.signal.addEventListener("abort", close, { signal: closed.signal });
-	void showDialog(dialog).then(() => closed.abort());
-	return { dialog, heading, pins, status, signal: closed.signal };
+/** @param {Entry} entry */
+const lockedPin = entry => h("li", { className: "locked" },
+	pinPicture(entry),
+	h("p", {}, h("bdi", {}, pinName(entry)), h("small", {}, daysText(entry))));
+
+/** Resolves when the dialog has closed. @param {Visit} visit @param {() => { title: string, pins: Child, status: string, next?: Child }} view */
+const showStage = (visit, view) => showDialog(close => {
+	if (visit.signal.aborted) return undefined;
+	const { title, pins, status, next } = view();
+	return h("dialog", { className: "reveal", ariaLabel: title },
+		h("h2", {}, title),
+		h("ul", { ariaLive: "polite" }, pins),
+		h("p", { role: "status" }, status),
+		h("menu", {}, next, button(common.done, { className: "done", run: () => close() })));
+});
+
+/** @param {Visit} visit @param {Pack} pack */
+function packPins({ trading }, { copies }) {
+	const known = copies.flatMap(copy => {
+		const entry = trading.entries.get(copy.edition);
+		return entry ? { ...copy, entry } : [];
+	});
+	known.sort((a, b) => Math.sign(a.entry.limit) - Math.sign(b.entry.limit)); // a rare pin turns last
+	return known.map(({ entry, number, isNew }, position) => turningPin(entry, { number, mark: isNew ? "new" : "spare", position }));
 }
 
 /** Opens a pack, and offers the next one. @param {Visit} visit */
 export function openPack(visit) {
-	const { store, trading } = visit, next = button(words.openNext, open, { className: "act", hidden: true });
-	const { dialog, heading, pins, status, signal } = stage(visit, words.opening, next);
-	/** The number of the pack whose pins are shown. The next one waits until the stream has reported this one. */
-	let shown = Infinity;
-	const render = () => { next.hidden = !trading.packs || (store.state.holdings?.nextPack ?? 0) <= shown; };
-	store.addEventListener("change", render, { signal });
+	const { store, trading } = visit;
+	const closed = new AbortController();
+	const action = new Action();
+	/** @type {Pack | undefined} */
+	let opened;
+	let retryText = "";
+
+	function failed() {
+		retryText = words.retrying;
+		redraw();
+	}
 
 	async function open() {
-		shown = Infinity;
-		render();
-		/** @type {HTMLElement} */ (dialog.querySelector(".done")).focus();
-		setText(heading, words.opening);
-		pins.replaceChildren(make("li", { className: "wrapped" }, packPicture()));
+		opened = undefined;
+		retryText = "";
 		try {
-			const { pack, copies } = await trading.openPack({ signal, failed: () => setText(status, words.retrying) });
-			const drawn = copies.flatMap(copy => {
-				const entry = trading.entries.get(copy.edition);
-				return entry ? { ...copy, entry } : [];
-			}).sort((a, b) => Math.sign(a.entry.limit) - Math.sign(b.entry.limit)); // a rare pin turns last
-			pins.replaceChildren(...drawn.map(({ entry, number, isNew }, i) => turning(entry, number, isNew ? "new" : "spare", i)));
-			setText(status, "");
-			shown = pack;
-			render();
+			opened = await trading.openPack({ signal: closed.signal, failed });
 		} catch (error) {
-			if (signal.aborted) return;
-			pins.replaceChildren();
-			setText(status, describe(error));
+			if (!closed.signal.aborted) throw error;
 		}
-		setText(heading, dialog.ariaLabel = words.yourPack);
 	}
-	void open();
+
+	function openNext() {
+		focus(".reveal .done");
+		return open();
+	}
+
+	function view() {
+		if (action.busy) return { title: words.opening, pins: h("li", { className: "wrapped" }, packPicture()), status: retryText };
+		// The next pack waits until the stream has reported this one.
+		const hasNext = opened && trading.packs > 0 && (store.state.holdings?.nextPack ?? 0) > opened.pack;
+		return {
+			title: words.yourPack,
+			pins: opened && packPins(visit, opened),
+			status: action.error ? describe(action.error) : "",
+			next: hasNext && button(words.openNext, { action, className: "act", run: openNext }),
+		};
+	}
+
+	void action.run(open);
+	void showStage(visit, view).then(() => closed.abort());
 }
 
-/** Shows what a scanned sign has given. @param {Visit} visit @param {import("../model/signs.js").Outcome} outcome */
-export function showVisit(visit, { edition, number, again, refusal }) {
-	const entry = visit.trading.entries.get(edition), { pins, status } = stage(visit, again ? words.again : refusal ? words.noPin : words.visited);
-	const reason = refusal === "UNKNOWN_EDITION" ? words.oldSign : words.refusals[/** @type {"OFF"} */ (refusal)] ?? common.problem;
-	setText(status, refusal ? reason : again ? words.againMeans : "");
-	if (!entry) return;
-	pins.append(number ? turning(entry, number, again ? undefined : "new", 0)
-		: make("li", { className: "locked" }, pinPicture(entry), make("p", {}, make("bdi", {}, pinName(entry)), make("small", {}, daysText(entry)))));
+/** @param {Outcome} outcome */
+function visitTitle({ again, refusal }) {
+	if (again) return words.again;
+	return refusal ? words.noPin : words.visited;
+}
+
+/** @param {Outcome} outcome */
+function visitStatus({ again, refusal }) {
+	if (refusal === "UNKNOWN_EDITION") return words.oldSign;
+	if (refusal) return words.refusals[/** @type {"OFF"} */ (refusal)] ?? common.problem;
+	return again ? words.againMeans : "";
+}
+
+/** Shows what a scanned sign has given. @param {Visit} visit @param {Outcome} outcome */
+export function showVisit(visit, outcome) {
+	const { edition, number, again } = outcome;
+	const entry = visit.trading.entries.get(edition);
+	const mark = again ? undefined : "new";
+	const pins = entry && (number ? turningPin(entry, { number, mark }) : lockedPin(entry));
+	void showStage(visit, () => ({ title: visitTitle(outcome), pins, status: visitStatus(outcome) }));
 }

@@ -1,27 +1,26 @@
-/** One waiting person: their empty place on the board, their row in the list, and their sheet. */
+/** The parts that show a waiting person: their name, their state, the place for their pin and the actions on the request. */
 
-import { button, confirmDanger, fill, make } from "../../lib/dom.js";
+import { confirmDanger } from "../../lib/ui/dialog.js";
+import { h } from "../../lib/ui/draw.js";
 import badgeWords from "../../words/badge.js";
 import companionWords from "../../words/companion.js";
-import friendWords from "../../words/friends.js";
 import waitingWords from "../../words/waiting.js";
 import { goTo } from "../back.js";
-import { dismiss, findPerson, isWaiting, noteAbout, sendAgain } from "../model/waiting.js";
+import { dismiss, noteAbout, sendAgain } from "../model/waiting.js";
 import { badgeName } from "./badges.js";
 import { report, reportLabel } from "./complaint.js";
-import { met, noteField } from "./contact.js";
-import { openFriend, shortTime } from "./friend.js";
 import { untilClosingMs, whyNoTaps } from "./schedule.js";
-import { dateTime, setText } from "./screen.js";
-import { openSheet } from "./sheet.js";
+import { dateTime } from "./screen.js";
 
 /**
+ * @import { Received } from "../model/taps.js"
  * @import { Visit } from "../model/visit.js"
- * @import { Waiting } from "../model/waiting.js"
- * @typedef {[text: string, work: () => unknown, className?: string]} Action
+ * @import { Request, Waiting } from "../model/waiting.js"
+ * @typedef {import("../../lib/ui/action.js").ButtonOptions & { label: string }} Choice a button's label and options
  */
 
-const words = { ...companionWords, ...badgeWords }, texts = waitingWords.awaited;
+const words = { ...companionWords, ...badgeWords };
+const texts = waitingWords.awaited;
 
 /** @param {Visit} visit */
 const isOver = visit => visit.finished || untilClosingMs(visit) <= 0;
@@ -29,91 +28,69 @@ const isOver = visit => visit.finished || untilClosingMs(visit) <= 0;
 const mayBeOutdated = visit => visit.finished || !visit.app.online;
 
 /** @param {Waiting} person */
-export const waitingName = ({ card, requests: [request] }) => card.name || (request && "badge" in request ? badgeName(request.badge) : words.someone);
+export function waitingName({ card, requests: [request] }) {
+	if (card.name) return card.name;
+	return request && "badge" in request ? badgeName(request.badge) : words.someone;
+}
 
 /** The state in a word or two. @param {Visit} visit @param {Waiting} person */
 export function waitingLabel(visit, { state }) {
 	const { labels } = texts;
 	if (state === "note") return labels.note;
 	if (isOver(visit)) return mayBeOutdated(visit) ? labels.scanned : labels.closed;
-	return state === "sent" || state === "unsent" || state === "saved" ? labels.open : state === "expired" ? labels.expired : labels.ended;
+	if (["sent", "unsent", "saved"].includes(state)) return labels.open;
+	return state === "expired" ? labels.expired : labels.ended;
 }
 
 /** The state in a sentence. It is the same if the other person has blocked the wearer. @param {Visit} visit @param {Waiting} person */
 export function waitingStatus(visit, { state }) {
 	if (state === "note" || !isOver(visit)) return texts.states[state];
+	if (!mayBeOutdated(visit)) return texts.states.closed;
 	const { updatedMs } = visit.store;
-	return !mayBeOutdated(visit) ? texts.states.closed : updatedMs ? texts.noAnswerBy({ date: dateTime(updatedMs) }) : texts.unconfirmed;
+	return updatedMs ? texts.noAnswerBy({ date: dateTime(updatedMs) }) : texts.unconfirmed;
 }
 
 /** The place of a pin that has not arrived, with the person's initial. @param {Waiting} person */
-export const emptyPin = ({ card }) => make("i", { className: "empty-pin", ariaHidden: "true" }, make("span", {}, card.name.match(/[\p{L}\p{N}]\p{M}*/u)?.[0] ?? "?"));
+export function emptyPin({ card }) {
+	const initial = card.name.match(/[\p{L}\p{N}]\p{M}*/u)?.[0] ?? "?";
+	return h("i", { className: "empty-pin", ariaHidden: "true" }, h("span", {}, initial));
+}
 
-/** @param {Visit} visit @param {Waiting} person @returns {Action[]} */
-export function waitingActions(visit, person) {
+/** Blocks the other person of a request, after a confirmation. @param {Visit} visit @param {Request | Received} request */
+export async function askToBlock({ taps }, request) {
+	const question = { title: words.blockAsk, lines: [words.blockMeans], confirm: words.block, cancel: words.no };
+	if (await confirmDanger(question)) await taps?.block(request);
+}
+
+/** Removes a person. It asks first if that deletes a note. @param {Visit} visit @param {Waiting} person */
+async function askToDismiss(visit, person) {
+	const question = { title: texts.dismissAsk, lines: [texts.dismissMeans], confirm: texts.dismiss, cancel: words.no };
+	if (!noteAbout(visit, person).trim() || await confirmDanger(question)) await dismiss(visit, person);
+}
+
+/** @param {Visit} visit @param {Waiting} person @returns {Choice[]} */
+export function waitingChoices(visit, person) {
 	if (visit.finished) return [];
-	const { taps } = visit, { state, wearer, card: { name, organisation }, requests: [request] } = person;
-	const pin = request && "pin" in request ? request.pin : undefined, canAsk = taps && !whyNoTaps(visit);
-	/** The person may have been scanned again since. @param {(person: Waiting) => unknown} work */
-	const withLatest = work => async () => {
-		const latest = findPerson(visit, person.id);
-		if (latest && isWaiting(latest)) await work(latest);
-	};
-	const remove = withLatest(async latest => {
-		if (!noteAbout(visit, latest).trim() || await confirmDanger(texts.dismissAsk, [texts.dismissMeans], texts.dismiss, words.no)) await dismiss(visit, latest);
-	});
-	const block = async () => { if (await confirmDanger(words.blockAsk, [words.blockMeans], words.block, words.no)) await taps?.block(request); };
-	const complain = () => report(visit, { wearer: wearer || undefined, pin, card: { name, organisation } }, () => request && taps?.remove(request));
-	/** @type {[unknown, Action][]} */
-	const actions = [
-		[canAsk && ["saved", "expired", "former"].includes(state), [texts.sendAgain, withLatest(latest => sendAgain(visit, latest)), "act"]],
-		[canAsk && state === "blank", [words.badge.open, () => { if ("badge" in request) void goTo(`#badge=${request.badge}`); }]],
-		[true, [texts.dismiss, remove]],
-		[taps && (pin || request?.wearer), [words.block, block, "danger"]],
-		[pin || wearer, [reportLabel, complain, "danger report"]],
-	];
-	return actions.flatMap(([offered, action]) => offered ? [action] : []);
-}
-
-/** @param {Visit} visit @param {HTMLElement} head receives the empty pin and the name */
-function waitingParts(visit, head) {
-	const status = make("p", { className: "no-contact", role: "status" }), note = noteField(visit), menu = make("menu");
-	return {
-		body: [status, make("div", { className: "private" }, make("label", {}, friendWords.privateNote, note.input), note.status), menu],
-		/** @param {Waiting} person */
-		update(person) {
-			const name = waitingName(person), { organisation } = person.card, actions = waitingActions(visit, person);
-			const when = [waitingLabel(visit, person), met(person, shortTime)].filter(Boolean).join(" · ");
-			fill(head, [name, organisation, when], () => [make("span", { className: "pins" }, emptyPin(person)),
-				make("div", {}, make("strong", {}, make("bdi", {}, name)), !!organisation && make("span", {}, make("bdi", {}, organisation)), make("small", {}, when))]);
-			setText(status, waitingStatus(visit, person));
-			fill(menu, [actions, person.wearer, name], () => actions.map(([text, work, className = ""]) => button(text, work, { className })));
-			note.update(person);
-		},
-	};
-}
-
-/** @param {Visit} visit */
-export function waitingRow(visit) {
-	const summary = make("summary"), { body, update } = waitingParts(visit, summary);
-	return { element: make("li", { className: "waiting" }, make("details", { name: "friend" }, summary, ...body)), update };
-}
-
-/** Opens a waiting person's sheet. If they become a friend, the friend's sheet replaces it. @param {Visit} visit @param {string} id */
-export function openWaiting(visit, id) {
-	const head = make("div", { className: "portrait waiting" }), { body, update } = waitingParts(visit, head);
-	let replaced = false;
-	if (findPerson(visit, id)) openSheet(visit, [head, ...body], () => {
-		const person = findPerson(visit, id), typing = document.activeElement?.localName === "textarea";
-		if (person && isWaiting(person)) {
-			update(person);
-			return waitingName(person);
-		}
-		if (person && !replaced) queueMicrotask(() => {
-			openFriend(visit, person.wearer);
-			if (typing) /** @type {HTMLElement | null} */ (document.querySelector(".sheet[open] textarea"))?.focus();
-		});
-		replaced = true;
-		return undefined;
-	});
+	const { taps } = visit;
+	const { id: subject, state, wearer, card: { name, organisation }, requests: [request] } = person;
+	const pin = request && "pin" in request ? request.pin : undefined;
+	const canAsk = taps && !whyNoTaps(visit);
+	/** @type {Choice[]} */
+	const choices = [];
+	if (canAsk && ["saved", "expired", "former"].includes(state)) {
+		choices.push({ key: "again", label: texts.sendAgain, className: "act", subject, run: () => sendAgain(visit, person) });
+	}
+	if (canAsk && state === "blank" && "badge" in request) {
+		choices.push({ key: "open", label: words.badge.open, run: () => goTo(`#badge=${request.badge}`) });
+	}
+	choices.push({ key: "dismiss", label: texts.dismiss, subject, run: () => askToDismiss(visit, person) });
+	if (taps && (pin || request?.wearer)) {
+		choices.push({ key: "block", label: words.block, className: "danger", subject, run: () => askToBlock(visit, request) });
+	}
+	if (pin || wearer) {
+		const blocked = () => request && taps?.remove(request);
+		const run = () => report(visit, { wearer: wearer || undefined, pin, card: { name, organisation } }, { blocked });
+		choices.push({ key: "report", label: reportLabel, className: "danger report", run });
+	}
+	return choices;
 }

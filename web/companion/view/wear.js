@@ -3,7 +3,9 @@
 import { Refused } from "../../lib/api.js";
 import { badgeLink } from "../../lib/badge.js";
 import { brand, collectible } from "../../lib/brand.js";
-import { button, make } from "../../lib/dom.js";
+import { button, withAction } from "../../lib/ui/action.js";
+import { h } from "../../lib/ui/draw.js";
+import { bind } from "../../lib/ui/edits.js";
 import { lang } from "../../lib/words.js";
 import awardWords from "../../words/awards.js";
 import companionWords from "../../words/companion.js";
@@ -14,7 +16,8 @@ import { badgeName } from "./badges.js";
 import { savablePicture } from "./picture.js";
 import { bestMedal, eventName } from "./recap-summary.js";
 import { untilClosingMs } from "./schedule.js";
-import { setText } from "./screen.js";
+import { describe } from "./screen.js";
+import { isLoading } from "./subpage.js";
 import { drawLockScreen, drawRoundCode, drawRoundPin } from "./wear-colour.js";
 import { drawLargePaper, drawSmallPaper } from "./wear-paper.js";
 import { wornDesign } from "./wearing.js";
@@ -22,19 +25,31 @@ import { wornDesign } from "./wearing.js";
 /**
  * @import { Visit } from "../model/visit.js"
  * @import { Outfit } from "./wear-code.js"
- * @typedef {{ id: keyof typeof words.pictures, ending: string, draw: (outfit: Outfit) => Promise<HTMLCanvasElement>, needsCode?: boolean }} Format
+ * @typedef {keyof typeof words.displays} Display
+ */
+/**
+ * @typedef {object} Format
+ * @property {keyof typeof words.pictures} id
+ * @property {Display} display
+ * @property {string} ending
+ * @property {(outfit: Outfit) => Promise<HTMLCanvasElement>} paint
+ * @property {boolean} [needsCode]
  */
 
-const { problems } = companionWords, { named: showName, hold } = recapWords;
+const { problems } = companionWords;
 
-/** The pictures for each kind of display. @type {[keyof typeof words.displays, Format[]][]} */
-const displays = [
-	["phone", [{ id: "lock", ending: "lock-screen.jpg", draw: drawLockScreen }]],
-	["round", [{ id: "roundPin", ending: "round-1.png", draw: drawRoundPin }, { id: "roundCode", ending: "round-2.png", draw: drawRoundCode, needsCode: true }]],
-	["paper", [{ id: "smallPaper", ending: "e-paper-296x128.png", draw: drawSmallPaper }, { id: "largePaper", ending: "e-paper-400x300.png", draw: drawLargePaper }]],
+/** @type {Display[]} */
+const displays = ["phone", "round", "paper"];
+/** @type {Format[]} */
+const formats = [
+	{ id: "lock", display: "phone", ending: "lock-screen.jpg", paint: drawLockScreen },
+	{ id: "roundPin", display: "round", ending: "round-1.png", paint: drawRoundPin },
+	{ id: "roundCode", display: "round", ending: "round-2.png", paint: drawRoundCode, needsCode: true },
+	{ id: "smallPaper", display: "paper", ending: "e-paper-296x128.png", paint: drawSmallPaper },
+	{ id: "largePaper", display: "paper", ending: "e-paper-400x300.png", paint: drawLargePaper },
 ];
 
-export const wearLink = () => make("a", { href: "#wear", className: "button" }, words.title);
+export const wearLink = () => h("a", { href: "#wear", className: "button" }, words.title);
 
 /** Says why nobody could use the wearer's badge, or returns "". A badge is useful before the event opens. @param {Visit} visit */
 function whyNoCode(visit) {
@@ -50,7 +65,9 @@ const wornBadge = visit => whyNoCode(visit) ? undefined : ownBadges(visit)[0]?.i
 
 /** @param {Visit} visit @param {boolean} named @returns {Outfit} */
 function outfitOf(visit, named) {
-	const design = wornDesign(visit), medal = bestMedal(visit), badge = wornBadge(visit);
+	const design = wornDesign(visit);
+	const medal = bestMedal(visit);
+	const badge = wornBadge(visit);
 	return {
 		event: eventName(visit), logo: brand.logo, logoHasName: brand.logoHasName, name: named ? visit.sharedCard.name : "",
 		pin: { design, wearer: visit.app.wearer ?? "" }, motif: collectible(design?.background)?.picture,
@@ -59,85 +76,103 @@ function outfitOf(visit, named) {
 	};
 }
 
+/** Says why the code was not created. @param {Visit} visit @param {unknown} error */
+function creationProblem({ app }, error) {
+	if (!(error instanceof Refused)) return describe(error);
+	if (error.reason === "SESSION_ENDED") return ""; // has its own screen
+	if (error.reason === "TOO_MANY_BADGES") return words.tooMany;
+	return app.online ? words.notCreated : words.offline;
+}
+
 /** Explains the code, or why the pictures have none, and offers to create it. @param {Visit} visit */
-function codeNotice(visit) {
-	const text = make("p", { role: "status" }), failure = make("p", { className: "error", role: "alert" });
-	const add = button(words.addCode, async () => {
-		setText(failure, "");
-		try {
-			await createBadge(visit);
-		} catch (error) {
-			if (!(error instanceof Refused) || error.reason === "SESSION_ENDED") throw error;
-			setText(failure, error.reason === "TOO_MANY_BADGES" ? words.tooMany : visit.app.online ? words.notCreated : words.offline);
-		}
-	}, { className: "act" });
-	return {
-		element: make("div", { className: "code-notice" }, text, add, failure),
-		render() {
-			const reason = whyNoCode(visit);
-			add.hidden = !!reason || !!wornBadge(visit);
-			if (add.hidden) setText(failure, "");
-			setText(text, reason || (add.hidden ? words.isPublic : words.noCode));
-		},
-	};
+const codeNotice = visit => withAction(action => {
+	const { error } = action;
+	const reason = whyNoCode(visit);
+	const canAdd = !reason && !wornBadge(visit);
+	return h("div", { className: "code-notice" },
+		h("p", { role: "status" }, reason || (canAdd ? words.noCode : words.isPublic)),
+		canAdd && button(words.addCode, { action, className: "act", subject: "new badge", run: () => createBadge(visit) }),
+		h("p", { className: "error", role: "alert" }, canAdd && !!error && creationProblem(visit, error)));
+});
+
+/** @param {Format} format @param {Outfit} outfit */
+function altText({ id, needsCode }, { link, name, medalName }) {
+	const code = link && id !== "roundPin" ? words.code : "";
+	const parts = needsCode ? [words.code, name] : [words.pin, name, medalName, code];
+	return new Intl.ListFormat(lang).format(parts.filter(Boolean));
 }
 
 /** @param {Format} format @param {() => Outfit} summarise */
-function formatPanel({ id, ending, draw, needsCode }, summarise) {
+function formatPanel(format, summarise) {
+	const { id, display, ending, paint, needsCode } = format;
 	const label = words.pictures[id];
+	const isAvailable = () => !needsCode || !!summarise().link;
 	const picture = savablePicture({
-		ending, summarise, draw, placeholder: words.drawing, labels: { share: words.share({ picture: label }), save: words.save({ picture: label }) },
-		alt: ({ link, name, medalName }) => new Intl.ListFormat(lang).format(
-			(needsCode ? [words.code, name] : [words.pin, name, medalName, link && id !== "roundPin" ? words.code : ""]).filter(part => part)),
+		ending,
+		summarise,
+		paint,
+		alt: outfit => altText(format, outfit),
+		placeholder: words.drawing,
+		labels: { share: words.share({ picture: label }), save: words.save({ picture: label }) },
 	});
-	const element = make("div", { className: id }, make("h2", { className: id === "lock" ? "unseen" : "" }, label), picture.figure, picture.menu);
-	return {
-		element, close: picture.close,
-		render() {
-			element.hidden = !!needsCode && !summarise().link;
-			if (!element.hidden) picture.render();
-		},
-	};
+	const draw = () => h("div", { className: id, hidden: !isAvailable() },
+		h("h2", { className: id === "lock" ? "unseen" : "" }, label),
+		picture.draw());
+	return { display, picture, isAvailable, draw };
 }
 
 /** @param {Visit} visit @returns {import("./screen.js").View} */
 export function wearPin(visit) {
-	const named = make("input", { type: "checkbox", checked: true, onchange: render }), naming = make("label", {}, named, showName);
-	const notice = codeNotice(visit), noName = make("small", {}, words.noName), help = make("small"), source = make("small");
-	let chosen = displays[0][0];
-	const groups = displays.map(([display, formats]) => {
-		const panels = formats.map(format => formatPanel(format, () => outfitOf(visit, named.checked)));
-		const tab = button(words.displays[display], () => {
-			chosen = display;
-			render();
-		});
-		return { display, panels, tab, element: make("div", { className: `pictures ${display}` }, ...panels.map(panel => panel.element)) };
-	});
-	const content = make("div", { hidden: true }, notice.element, make("div", { className: "switcher" }, ...groups.map(group => group.tab)),
-		...groups.map(group => group.element), naming, noName, help, make("small", {}, hold), source);
+	let named = true;
+	let chosen = displays[0];
+	const panels = formats.map(format => formatPanel(format, () => outfitOf(visit, named)));
 
-	/** @returns {void} */
-	function render() {
-		content.hidden = !visit.store.state.position && visit.app.online; // the badges are not known yet
-		if (content.hidden) return;
-		const badge = wornBadge(visit);
-		notice.render();
-		naming.hidden = !visit.sharedCard.name;
-		noName.hidden = !naming.hidden;
-		setText(help, words.help[chosen]);
-		setText(source, badge ? words.source({ badge: badgeName(badge) }) : "");
-		for (const { display, panels, tab, element } of groups) {
-			[tab.ariaPressed, element.hidden] = [String(display === chosen), display !== chosen];
-			if (display === chosen) for (const panel of panels) panel.render();
+	function update() {
+		if (isLoading(visit)) return; // the badges are not known yet
+		for (const panel of panels) {
+			if (panel.display === chosen && panel.isAvailable()) panel.picture.update();
 		}
+	}
+
+	/** @param {boolean} checked */
+	function setNamed(checked) {
+		named = checked;
+		update();
+	}
+
+	/** @param {Display} display */
+	function choose(display) {
+		chosen = display;
+		update();
+	}
+
+	/** @param {Display} display */
+	const drawTab = display => button(words.displays[display], { ariaPressed: String(display === chosen), run: () => choose(display) });
+
+	/** @param {Display} display */
+	const drawPictures = display => h("div", { className: `pictures ${display}`, hidden: display !== chosen },
+		panels.map(panel => panel.display === display && panel.draw()));
+
+	function drawContent() {
+		const badge = wornBadge(visit);
+		return h("div", {},
+			codeNotice(visit),
+			h("div", { className: "switcher" }, displays.map(drawTab)),
+			displays.map(drawPictures),
+			visit.sharedCard.name
+				? h("label", {}, h("input", { type: "checkbox", ...bind(named, setNamed) }), recapWords.named)
+				: h("small", {}, words.noName),
+			h("small", {}, words.help[chosen]),
+			h("small", {}, recapWords.hold),
+			h("small", {}, badge && words.source({ badge: badgeName(badge) })));
 	}
 
 	return {
 		title: words.title,
-		element: make("section", { className: "wear" }, make("h1", {}, words.title), content),
-		render,
+		draw: () => h("section", { className: "wear" }, h("h1", {}, words.title), !isLoading(visit) && drawContent()),
 		open(signal) {
-			for (const panel of groups.flatMap(group => group.panels)) signal.addEventListener("abort", panel.close);
+			for (const { picture } of panels) signal.addEventListener("abort", picture.close);
 		},
+		update,
 	};
 }

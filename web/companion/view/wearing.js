@@ -1,7 +1,7 @@
 /** The wearer's own enamel pin: what it looks like now, and changing it. */
 
-import { fill, make } from "../../lib/dom.js";
-import { enamelPin } from "../../lib/enamel.js";
+import { h } from "../../lib/ui/draw.js";
+import { pinImage } from "../../lib/ui/pins.js";
 import { setDesign } from "../model/outbox.js";
 
 /**
@@ -17,7 +17,8 @@ export function wornDesign({ outbox, store }) {
 
 /** Changes parts of the design. A background is also chosen for the wall and for a hardware pin. @param {Visit} visit @param {Partial<Design>} parts */
 export function wear(visit, parts) {
-	const { outbox, store } = visit, { background } = parts;
+	const { outbox, store } = visit;
+	const { background } = parts;
 	const chosen = outbox.get("ChooseBackground")?.request.background ?? store.state.awards?.chosen;
 	if (background && background !== chosen) outbox.put({ method: "ChooseBackground", request: { background } });
 	outbox.put({ method: setDesign, request: { design: { ...wornDesign(visit), ...parts } } });
@@ -29,14 +30,5 @@ export const wearStatus = ({ outbox }) => outbox.get(setDesign) ? outbox.status(
 /** The name of a medal's ribbon in a design. @param {string} medal such as MEDAL_GOLD */
 export const ribbonOf = medal => medal.replace("MEDAL_", "").toLowerCase();
 
-/** An element that shows the wearer's pin. @param {Visit} visit */
-export function ownPin(visit) {
-	const element = make("span", { className: "own-pin" });
-	return {
-		element,
-		render() {
-			const pin = { design: wornDesign(visit), wearer: visit.app.wearer ?? "" };
-			fill(element, pin, () => [enamelPin(pin)]);
-		},
-	};
-}
+/** @param {Visit} visit */
+export const ownPin = visit => h("span", { className: "own-pin" }, pinImage({ design: wornDesign(visit), wearer: visit.app.wearer ?? "" }));
