@@ -80,7 +80,6 @@ install_servers() {
 
 # install_long_test_packages installs what .ci/release and .ci/soak need besides the packages of .ci/run.
 install_long_test_packages() {
-	install_packages ca-certificates systemd openssl rpm man-db zip iptables iproute2 e2fsprogs util-linux firefox-esr \
-		fonts-noto-core fonts-noto-cjk fonts-noto-color-emoji
+	install_packages ca-certificates systemd openssl rpm man-db zip iptables iproute2 e2fsprogs util-linux firefox-esr
 	install_servers postgresql redis-server
 }
