@@ -1,6 +1,7 @@
 /** Shows the view that the address names, and redraws it whenever the store changes. */
 
 import { setTitle } from "../lib/brand.js";
+import "../lib/trio.js";
 import { drawNow, focus, h, mount, redraw, withProps } from "../lib/ui/draw.js";
 import words from "../words/companion.js";
 import { hasCode, hasOffer, signCode } from "./model/address.js";
@@ -13,6 +14,7 @@ import { connect } from "./view/connect.js";
 import { design } from "./view/design.js";
 import { friends } from "./view/friends.js";
 import { me } from "./view/me.js";
+import { setNavigation } from "./view/navigation.js";
 import { notifications } from "./view/notify.js";
 import { recap } from "./view/recap.js";
 import { restrictionNews } from "./view/restriction.js";
@@ -22,7 +24,6 @@ import { countsSteps, steps } from "./view/steps.js";
 import { tap } from "./view/tap.js";
 import { trade } from "./view/trade.js";
 import { tradeNews } from "./view/trade-news.js";
-import "./view/trio.js";
 import { wearPin } from "./view/wear.js";
 
 /**
@@ -129,8 +130,7 @@ export function startRouter(visit, keepsakeHome) {
 		redraw();
 	});
 
-	find("header").hidden = false;
-	mount(find("nav"), () => tabs.filter(name => name in screens).map(name => drawTab(visit, name, screenOf(current))));
+	setNavigation(() => tabs.filter(name => name in screens).map(name => drawTab(visit, name, screenOf(current))));
 	mount(find("main"), drawViews);
 	scrollTo(0, 0);
 	show();

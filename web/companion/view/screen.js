@@ -7,6 +7,7 @@ import { h, mount, redraw } from "../../lib/ui/draw.js";
 import { locale } from "../../lib/words.js";
 import words from "../../words/companion.js";
 import tradeWords from "../../words/trading.js";
+import { setNavigation } from "./navigation.js";
 
 /**
  * @import { Action, ButtonOptions } from "../../lib/ui/action.js"
@@ -33,7 +34,7 @@ export const dateTime = ms => new Date(Number(ms)).toLocaleString(locale, { date
 
 /** Replaces the whole page, including the navigation. @param {() => Child} view */
 export function screen(view) {
-	find("header").hidden = true;
+	setNavigation(undefined);
 	mount(find("main"), () => h("section", { className: "welcome" }, h("pinfold-trio"), view()));
 	setTitle("");
 }

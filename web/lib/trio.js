@@ -1,6 +1,6 @@
-/** The three pins above the screens before an account is open. screen.js leaves room for them, so Join does not wait for the artwork. */
+/** The three pins above the screens before an account is open. The companion leaves room for them, so Join does not wait for the artwork. */
 
-import { enamelPin } from "../../lib/enamel.js";
+import { enamelPin } from "./enamel.js";
 
 /** The same pins on every screen of one page load. */
 const seeds = Array.from({ length: 3 }, () => crypto.randomUUID());
