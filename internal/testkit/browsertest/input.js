@@ -80,7 +80,8 @@
 			press.arrived = event.composedPath().includes(element) || belongsTo(element, event.target);
 			if (!press.arrived) press.problem ??= `the click went to ${describe(event.target)}`;
 			if (element.ariaDisabled === "true") press.problem ??= "it became busy";
-			network.resume();
+			// A response must arrive in a task of its own, and not between two listeners of this click.
+			void network.sleep(0).then(network.resume);
 		});
 	}
 

@@ -57,8 +57,9 @@ func TestInput(t *testing.T) {
 	click := func(b *browsertest.Browser) { b.Click("#save") }
 	enter := func(b *browsertest.Browser) { b.Keys("\r") }
 	const (
-		settling = `text.focus(), save.dataset.settling = "", setTimeout(() => log.push(delete save.dataset.settling && "settled"), 200)`
-		ignoring = `text.focus(), addEventListener("click", ignore, true)`
+		settling   = `text.focus(), save.dataset.settling = "", setTimeout(() => log.push(delete save.dataset.settling && "settled"), 200)`
+		responding = `save.onpointerdown = () => new Response("0").json().then(() => log.push("body"))`
+		ignoring   = `text.focus(), addEventListener("click", ignore, true)`
 	)
 	for _, c := range []struct {
 		name, setup          string
@@ -71,6 +72,7 @@ func TestInput(t *testing.T) {
 		{name: "ignored Enter", setup: ignoring, act: enter, wantLog: "redraw", wantFailure: "the page ignored it"},
 		{name: "moved button", setup: `addEventListener("redraw", () => save.style.marginTop = "200px")`, act: click, wantLog: "redraw submit"},
 		{name: "replaced button", setup: `addEventListener("redraw", () => save.outerHTML += "")`, act: click, wantLog: "redraw", wantFailure: "removed it"},
+		{name: "response during a press", setup: responding, act: func(b *browsertest.Browser) { click(b); b.Wait("log.length === 3") }, wantLog: "redraw submit body"},
 		{name: "fields", setup: `text.oninput = () => log.push(text.value || "empty")`, wantLog: "redraw new empty d", act: fillFields},
 		{name: "held response", setup: "0", wantLog: "second first", act: reorderResponses},
 	} {
