@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -13,9 +14,12 @@ var scriptedInput = regexp.MustCompile(`\.(click|submit)\(\)|\.requestSubmit\(|c
 	`|new (Mouse|Pointer|Touch|Keyboard|Input|Submit|Drag)Event\(` +
 	`|new Event\(["'](click|input|change|submit|key\w+|pointer\w+|mouse\w+)["']`)
 
+// directDispatchers test a model through the event handlers of a view. Do not add to this list: tests/view.js has real input.
+var directDispatchers = []string{"tests/import.test.js", "tests/naming.test.js", "tests/notes.test.js", "tests/outbox.test.js", "tests/trading.test.js"}
+
 func TestNoScriptedInput(t *testing.T) {
 	for _, pattern := range []string{
-		"*_test.go", "../cmd/test/*/*.go", "../cmd/test/browser/scripts/*.js",
+		"*_test.go", "tests/*.js", "../cmd/test/*/*.go", "../cmd/test/browser/scripts/*.js",
 		"../firmware/e2e/*.go", "../internal/testkit/browsertest/*",
 	} {
 		files, err := filepath.Glob(pattern)
@@ -23,6 +27,9 @@ func TestNoScriptedInput(t *testing.T) {
 			t.Fatalf("found no files for %s: %v", pattern, err)
 		}
 		for _, file := range files {
+			if slices.Contains(directDispatchers, filepath.ToSlash(file)) {
+				continue
+			}
 			source, err := os.ReadFile(file)
 			if err != nil {
 				t.Fatal(err)
