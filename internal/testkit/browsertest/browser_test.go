@@ -17,14 +17,13 @@ import (
 var engines = flag.String("engines", "chromium,webkit,firefox", "browser engines to test, separated by commas")
 
 // form replaces a page with a field and, below the fold, a button that shows the field's text as a QR code.
-const form = `Promise.all([import("/web/lib/dom.js"), import("/web/lib/qr.js")]).then(([{ make }, { qrCode }]) => {
-	const field = make("input", { value: "old text" }), button = make("button", { onclick: event => {
-		const code = qrCode(field.value + " " + event.isTrusted, "");
-		code.style.width = "260px";
-		document.body.replaceChildren(code);
-	} }, "Show");
-	button.style.cssText = "display: block; margin-top: 2000px";
-	document.body.replaceChildren(field, button);
+const form = `Promise.all([import("/web/lib/ui/draw.js"), import("/web/lib/qr.js")]).then(([{ h, mount }, { qrCode }]) => {
+	const root = document.createElement("div");
+	root.style.cssText = "display: grid; gap: 2000px; width: 260px";
+	document.body.replaceChildren(root);
+	let shown;
+	const onclick = event => { shown = root.querySelector("input").value + " " + event.isTrusted; };
+	mount(root, () => shown ? qrCode(shown, "") : [h("input", { value: "old text" }), h("button", { onclick }, "Show")]);
 })`
 
 // storage defines store, which runs one IndexedDB request, and generate, which retries WebKit's occasional OperationError.
