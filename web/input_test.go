@@ -14,8 +14,8 @@ var scriptedInput = regexp.MustCompile(`\.(click|submit)\(\)|\.requestSubmit\(|c
 	`|new (Mouse|Pointer|Touch|Keyboard|Input|Submit|Drag)Event\(` +
 	`|new Event\(["'](click|input|change|submit|key\w+|pointer\w+|mouse\w+)["']`)
 
-// directDispatchers test a model through the event handlers of a view. Do not add to this list: tests/view.js has real input.
-var directDispatchers = []string{"tests/import.test.js", "tests/naming.test.js", "tests/notes.test.js", "tests/outbox.test.js", "tests/trading.test.js"}
+// directDispatchers need an edit at an exact point between two steps of the outbox, which real input cannot hit.
+var directDispatchers = []string{"tests/notes.test.js", "tests/outbox.test.js"}
 
 func TestNoScriptedInput(t *testing.T) {
 	for _, pattern := range []string{

@@ -6,6 +6,7 @@ import { noticeText, skipText, wordNotice } from "../board/pages/guests/notices.
 import { sortNotices } from "../board/pages/guests/questions.js";
 import { mount } from "../lib/ui/draw.js";
 import { equal, ok, test } from "./harness.js";
+import { click, fill, keys } from "./view.js";
 
 const notice = fields => ({ text: `["a" "b"]`, count: 0, line: 0, column: 0, fixes: [], values: {}, ...fields });
 
@@ -43,7 +44,7 @@ test("an answer is worded without the digest of its rows", () => {
 	ok(describe("answer", "hidden_rows@0123abcd=skip", {}) !== describe("answer", "hidden_rows@0123abcd=keep", {}));
 });
 
-test("an older gateway's text is shown, and its choices can be undone", () => {
+test("an older gateway's text is shown, and its choices can be undone", async () => {
 	const old = (code, text) => notice({ code, text, values: undefined });
 	equal(partsOf(old("unreadable_file", "English")).map(part => part.textContent), ["English"]);
 	equal(skipText({ line: 2, reason: "English" }), "English");
@@ -52,7 +53,9 @@ test("an older gateway's text is shown, and its choices can be undone", () => {
 	equal(sortNotices(response).notes.length, 2);
 	let sent;
 	const controls = choiceControls({ get: noChoices, set: choices => { sent = choices; } });
-	drawn(() => controls.inForce(response)).querySelector("button").click();
+	drawn(() => controls.inForce(response));
+	await click("summary");
+	await click("button");
 	equal(sent, { ...noChoices(), skip: ["Table=B"] });
 });
 
@@ -67,9 +70,9 @@ test("a failed preview has details for the volunteer, and its request suits an o
 	const failure = element.querySelector(".import-decision .error"), shown = new Promise(resolve => {
 		new MutationObserver(() => failure.textContent && resolve()).observe(failure, { childList: true });
 	});
-	form.querySelector("input").value = "3";
-	form.querySelector("input").dispatchEvent(new Event("input"));
-	form.dispatchEvent(new Event("submit"));
+	await click(() => form.closest("details").querySelector("summary"));
+	await fill(() => form.querySelector("input"), "3");
+	await keys("\r");
 	await shown;
 	ok(failure.querySelector("details")?.textContent.includes("the cause"));
 	ok(!("answer" in sent.options.choices));

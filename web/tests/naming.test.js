@@ -7,6 +7,7 @@ import { drawNow, mount } from "../lib/ui/draw.js";
 import { equal } from "./harness.js";
 import { a, gateway, hide, modelTest } from "./model.js";
 import { until } from "./tab.js";
+import { click } from "./view.js";
 
 const friends = "AUDIENCE_FRIENDS", everyone = "AUDIENCE_EVERYONE", name = { text: "Ana", audience: friends };
 
@@ -103,39 +104,42 @@ modelTest("an older gateway gets the card without the choice, and a newer one ge
 });
 
 /** Opens the editor on a card, presses the boxes that start with the labels, and returns the request that Save queues. */
-function edit(card, labels = [], meanwhile = () => {}) {
+async function edit(card, labels = [], meanwhile = () => {}) {
 	let request;
 	const { draw, update } = cardEditor({ store: a.store, outbox: Object.assign(new EventTarget(), { get() {}, status: () => "saved", put: made => ({ request } = made) }) });
 	arrive(card); update();
 	mount(document.body, draw);
 	const element = document.querySelector("form");
 	for (const label of labels) {
-		Array.from(element.querySelectorAll(".box")).find(box => box.textContent.trim().startsWith(label)).click();
+		await click(() => Array.from(element.querySelectorAll(".box")).find(box => box.textContent.trim().startsWith(label)));
 		drawNow();
 	}
 	meanwhile(); update();
-	element.dispatchEvent(new Event("submit"));
+	await click("form > .act");
 	return request;
 }
 
 modelTest("the editor widens a consent only on a press", async () => {
-	const consent = (...args) => (({ card }) => [card.name.audience, card.onWall, !!card.pinOnWall, card.unlisted])(edit(...args));
+	async function consent(...args) {
+		const { card } = await edit(...args);
+		return [card.name.audience, card.onWall, !!card.pinOnWall, card.unlisted];
+	}
 	const wall = { onWall: true, pinOnWall: true }, open = { name: { ...name, audience: everyone } }, named = "Show my name", narrow = "Show me", unlisted = "Leave me out";
 	for (const audience of ["AUDIENCE_UNSPECIFIED", friends, everyone]) {
 		for (const [onWall, pinOnWall] of [[false, false], [true, false], [true, true]]) {
-			for (const unlisted of [false, true]) equal(consent({ name: { ...name, audience }, onWall, pinOnWall, unlisted }), [audience, onWall, pinOnWall, unlisted]);
+			for (const unlisted of [false, true]) equal(await consent({ name: { ...name, audience }, onWall, pinOnWall, unlisted }), [audience, onWall, pinOnWall, unlisted]);
 		}
 	}
-	equal(consent({ unlisted: true }, [named]), [everyone, true, true, false]);
-	equal(consent(wall, [named]), [everyone, true, true, false]);
-	equal(consent(wall, [named, narrow]), [friends, true, true, false]);
-	equal(consent(wall, [narrow]), [friends, false, false, false]);
-	equal(consent({ ...wall, ...open }, [named]), [friends, false, false, false]);
-	equal(consent({ ...wall, ...open }, [unlisted]), [everyone, false, false, true]);
-	equal(consent({ name: { ...name, audience: "AUDIENCE_UNSPECIFIED" } }, [named, named]), ["AUDIENCE_UNSPECIFIED", false, false, false]);
+	equal(await consent({ unlisted: true }, [named]), [everyone, true, true, false]);
+	equal(await consent(wall, [named]), [everyone, true, true, false]);
+	equal(await consent(wall, [named, narrow]), [friends, true, true, false]);
+	equal(await consent(wall, [narrow]), [friends, false, false, false]);
+	equal(await consent({ ...wall, ...open }, [named]), [friends, false, false, false]);
+	equal(await consent({ ...wall, ...open }, [unlisted]), [everyone, false, false, true]);
+	equal(await consent({ name: { ...name, audience: "AUDIENCE_UNSPECIFIED" } }, [named, named]), ["AUDIENCE_UNSPECIFIED", false, false, false]);
 });
 
 modelTest("an unsaved edit conflicts with another card, but not with the choice for the code", async () => {
-	equal(edit({}, ["Leave me out"], () => arrive({ nameWithCode: true }, "2")).replaces, "2");
-	equal(edit({}, ["Leave me out"], () => arrive({ ghost: true }, "2")).replaces, "1");
+	equal((await edit({}, ["Leave me out"], () => arrive({ nameWithCode: true }, "2"))).replaces, "2");
+	equal((await edit({}, ["Leave me out"], () => arrive({ ghost: true }, "2"))).replaces, "1");
 });

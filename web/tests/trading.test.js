@@ -15,6 +15,7 @@ import words from "../words/trading.js";
 import { equal, test } from "./harness.js";
 import { a, modelTest } from "./model.js";
 import { until } from "./tab.js";
+import { click, clickNow } from "./view.js";
 
 const edition = (id, limit = 0) => ({ id, limit, weight: 1, firstDay: "", lastDay: "" });
 const series = (number, firstDay, lastDay) => ({ number, firstDay, lastDay, editions: [edition(100 * number + 1), edition(100 * number + 2), edition(100 * number + 10, 40)] });
@@ -113,14 +114,20 @@ modelTest("a second Accept waits for the cards to settle, and asks about the las
 
 	await settled();
 	shown = offers.slice(1);
+	// The timers of this redraw start after the click, so the button is still settling on a slow machine.
+	const { setTimeout } = window;
+	const timers = [];
+	window.setTimeout = (...timer) => void timers.push(timer);
 	drawNow();
-	accept(0).dispatchEvent(new MouseEvent("click", { detail: 1, bubbles: true })); // a key would still press a button that has only moved
+	window.setTimeout = setTimeout;
+	await clickNow(() => accept(0));
+	for (const timer of timers) setTimeout(...timer);
 	await settled();
 	equal(accepted, []);
 
-	accept(0).click();
+	await click(() => accept(0));
 	await until(() => accepted.length);
-	accept(1).click();
+	await click(() => accept(1));
 	await until(() => document.querySelector("dialog[open]") || accepted.length > 1);
 	equal(accepted, ["6"]);
 });
