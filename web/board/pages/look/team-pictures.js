@@ -34,6 +34,7 @@ export function teamPictures(board) {
 
 	/** @param {Batch} batch */
 	async function upload(batch) {
+		await board.store.resource(branding).saved();
 		const all = board.store.get(branding);
 		const items = new Map(all?.teams.flatMap(({ id, name, aliases }) => [name, ...aliases].map(one => [nameKey(one), `team/${id}`])));
 		for (const file of batch.files) {

@@ -85,6 +85,7 @@ export async function save(board, version, edit, extra) {
  */
 export async function change(board, edit, extra) {
 	for (let attempt = 0; attempt < maxAttempts; attempt++) {
+		await board.store.resource(source).saved();
 		try {
 			return await save(board, setupOf(board).version, edit, extra);
 		} catch (error) {
