@@ -76,7 +76,7 @@ declare module "*/words/board/announcements.js" {
 		} & Phrases<"character" | "empty" | "link" | "past" | "too_late">;
 		"readyMeans": Template<"day">;
 		"scheduled": Template<"time">;
-	} & Phrases<"again" | "finished" | "language" | "later" | "listTitle" | "mail" | "noTime" | "none" | "onWall" | "pending" | "post" | "posted" | "readyTitle" | "schedule" | "shown" | "text" | "time" | "useReady" | "wall" | "withdraw" | "withdrawn">;
+	} & Phrases<"again" | "finished" | "language" | "later" | "listTitle" | "mail" | "noTime" | "none" | "onWall" | "pending" | "post" | "posted" | "readyTitle" | "replace" | "replaceAsk" | "schedule" | "shown" | "text" | "time" | "useReady" | "wall" | "withdraw" | "withdrawn">;
 	export default words;
 }
 

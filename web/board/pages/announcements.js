@@ -1,4 +1,4 @@
-/** The Announcements page. #announcements?ready=contacts fills in the message that asks attendees to save their contacts. */
+/** The Announcements page. #announcements?ready=contacts fills an empty form with the message that asks attendees to save their contacts. */
 
 import { button } from "../../lib/ui/action.js";
 import { focusIfLost, h, withProps } from "../../lib/ui/draw.js";
@@ -37,7 +37,8 @@ export function page(board) {
 	}
 
 	/** @param {Announcement} announcement */
-	function editAgain(announcement) {
+	async function editAgain(announcement) {
+		if (!await form.confirmReplace(announcement.text)) return;
 		withdrawn = undefined;
 		form.edit(announcement);
 	}
@@ -75,11 +76,10 @@ export function page(board) {
 			!isFinished() && h("div", { className: "stack" }, h("section", { className: "card" }, form.draw()), ready.draw(), drawList())),
 		async open(query, left) {
 			if (query.get("ready") !== "contacts") return;
-			const before = form.text();
 			await store.refresh([overview]);
 			if (left.aborted || !location.hash.startsWith(pageURL("announcements"))) return;
-			if (form.text() === before) ready.use();
-			history.replaceState(history.state, "", pageURL("announcements")); // a reload must not replace an edit
+			if (!form.text().trim()) await ready.use();
+			history.replaceState(history.state, "", pageURL("announcements")); // a reload must not fill it in again
 		},
 	};
 }

@@ -3,9 +3,11 @@
 import { Refused } from "../../../lib/api.js";
 import { toHex } from "../../../lib/bytes.js";
 import { Action, form, submitButton } from "../../../lib/ui/action.js";
+import { confirmDanger } from "../../../lib/ui/dialog.js";
 import { focus, h } from "../../../lib/ui/draw.js";
 import { bind } from "../../../lib/ui/edits.js";
 import words from "../../../words/board/announcements.js";
+import common from "../../../words/board/console.js";
 import { formatTime, instantOf, localInput } from "../../dates.js";
 import { drawError } from "../../errors.js";
 import { loadDraft, saveDraft } from "../../drafts.js";
@@ -92,6 +94,12 @@ export function announcementForm({ api, store, operator: { games } }) {
 		draw,
 		focus: focusText,
 		text: () => draft.values.text,
+		/** Asks before a text replaces another one. @param {string} text */
+		async confirmReplace(text) {
+			const typed = draft.values.text;
+			if (!typed.trim() || typed === text) return true;
+			return confirmDanger({ title: words.replaceAsk, confirm: words.replace, cancel: common.cancel });
+		},
 		/** Replaces the text only. @param {string} text */
 		setText: text => change({ text }),
 		/** Fills in the form to post an announcement again. @param {import("../../../lib/messages.js").Announcement} announcement */

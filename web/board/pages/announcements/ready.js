@@ -25,13 +25,15 @@ export function readyMessage(store, form) {
 		return Math.max(store.now(), Number(lifecycle.finishAdvisedMs) - dayMs);
 	}
 
+	const text = () => texts[language].saveContacts({ date: formatDayIn(lastDay(), language) });
+
 	function insert() {
-		used = texts[language].saveContacts({ date: formatDayIn(lastDay(), language) });
+		used = text();
 		form.setText(used);
 	}
 
-	function use() {
-		if (!lastDay()) return;
+	async function use() {
+		if (!lastDay() || !await form.confirmReplace(text())) return;
 		insert();
 		form.focus();
 	}

@@ -45,15 +45,25 @@ export function bulkBar({ api, store }, change) {
 		focus(".bulk .plain");
 	}
 
+	/** Changes the selected guests, and deselects them. Guests who are selected meanwhile stay selected. @param {() => Promise<unknown>} write */
+	function changeSelected(write) {
+		const before = picks;
+		return change(async () => {
+			await write();
+			if (picks === before) clear();
+			else picks = { ...picks, byID: new Map(Array.from(picks.byID).filter(([id]) => !before.byID.has(id))) };
+		});
+	}
+
 	/** @param {import("./actions.js").GuestAction} name @param {Selection} selection @param {number} n */
 	async function apply(name, selection, n) {
-		if (await confirmAction(name, words.appliesTo({ n }))) await change(() => applyAction(api, name, selection).then(clear));
+		if (await confirmAction(name, words.appliesTo({ n }))) await changeSelected(() => applyAction(api, name, selection));
 	}
 
 	/** @param {Selection} selection */
 	async function deleteGuests(selection) {
 		const deleteThem = await confirmDeletion(api, selection);
-		if (deleteThem) await change(() => deleteThem().then(clear));
+		if (deleteThem) await changeSelected(deleteThem);
 	}
 
 	/** @param {Selected} selected */

@@ -6,8 +6,9 @@ import { actions, more } from "../../parts.js";
 import { columnName } from "./notices.js";
 
 /**
- * @import { ImportGuestsResponse, ListChoices } from "../../../lib/messages.js"
+ * @import { ImportGuestsResponse, ImportOptions, ListChoices } from "../../../lib/messages.js"
  * @typedef {"column" | "status" | "skip" | "answer"} Setting
+ * @typedef {{ options: ImportOptions, response: ImportGuestsResponse }} Preview
  * @typedef {ReturnType<typeof choiceControls>} Controls
  */
 
@@ -42,6 +43,13 @@ export function describe(setting, value, response) {
 	}
 }
 
+/** Adds values to those of a setting, and drops the ones that they contradict. @param {Setting} setting @param {string[]} earlier @param {string[]} values */
+function combine(setting, earlier, values) {
+	const subjects = values.map(value => split(setting, value).left);
+	const kept = earlier.filter(value => setting === "skip" || !subjects.includes(split(setting, value).left));
+	return Array.from(new Set([...kept, ...values]));
+}
+
 /**
  * @param {object} state
  * @param {() => ListChoices} state.get returns the choices that add to the list's remembered ones
@@ -49,24 +57,49 @@ export function describe(setting, value, response) {
  * @param {(list: string) => unknown} state.useList
  */
 export function choiceControls({ get, set, useList }) {
-	const reset = () => actions(h("button", { type: "button", onclick: () => set(noChoices(), { forget: true }) }, words.reset));
+	/** The preview whose choices Undo or Reset has replaced. It stays on screen until the next arrives. @type {Preview | undefined} */
+	let replaced;
+
 	const changed = () => JSON.stringify(get()) !== JSON.stringify(noChoices());
 
-	/** Replaces the remembered choices with those that apply to this file, except one. @param {string} choice @param {Setting} setting @param {ImportGuestsResponse} response */
-	function undo(choice, setting, { choices = get(), notices }) {
+	/** @param {ListChoices} choices @param {Preview} [preview] */
+	function replace(choices, preview) {
+		replaced = preview;
+		return set(choices, { forget: true });
+	}
+
+	/** @param {Preview} [preview] */
+	const reset = preview => actions(h("button", { type: "button", subject: "choices", onclick: () => replace(noChoices(), preview) }, words.reset));
+
+	/** The choices of a preview, with the changes since it was requested. @param {Preview} preview */
+	function latestChoices(preview) {
+		const { options, response } = preview;
+		if (preview === replaced || !response.choices) return get();
+		const choices = { ...response.choices };
+		for (const setting of settings) {
+			const added = get()[setting].filter(choice => !options.choices?.[setting]?.includes(choice));
+			choices[setting] = combine(setting, choices[setting] ?? [], added);
+		}
+		return choices;
+	}
+
+	/** Replaces the remembered choices with those that apply to this file, except one. @param {string} choice @param {Setting} setting @param {Preview} preview */
+	function undo(choice, setting, preview) {
+		const { notices } = preview.response;
+		const choices = latestChoices(preview);
 		/** An older gateway names the choice only in the text. @param {string} one */
 		const unfit = one => notices.some(({ code, text, values }) => code === "choice_not_applied" && (values ? values.choice === one : text.includes(JSON.stringify(one))));
 		const kept = noChoices();
-		for (const key of settings) kept[key] = (choices[key] ?? []).filter(one => !unfit(one) && (key !== setting || one !== choice));
-		return set({ ...kept, sheet: unfit(choices.sheet) ? "" : choices.sheet }, { forget: true });
+		for (const key of settings) kept[key] = choices[key].filter(one => !unfit(one) && (key !== setting || one !== choice));
+		return replace({ ...kept, sheet: unfit(choices.sheet) ? "" : choices.sheet }, preview);
 	}
 
-	/** @param {string} choice @param {Setting} setting @param {ImportGuestsResponse} response */
-	function drawChoice(choice, setting, response) {
-		const text = describe(setting, choice, response);
+	/** @param {string} choice @param {Setting} setting @param {Preview} preview */
+	function drawChoice(choice, setting, preview) {
+		const text = describe(setting, choice, preview.response);
 		return h("li", { key: `${setting} ${choice}` },
 			h("span", {}, text),
-			h("button", { type: "button", ariaLabel: `${words.undo}: ${text}`, onclick: () => undo(choice, setting, response) }, words.undo));
+			h("button", { type: "button", ariaLabel: `${words.undo}: ${text}`, subject: choice, onclick: () => undo(choice, setting, preview) }, words.undo));
 	}
 
 	return {
@@ -80,19 +113,25 @@ export function choiceControls({ get, set, useList }) {
 			if (setting === "list") return useList(values[0]);
 			if (setting === "sheet") return set({ ...noChoices(), sheet: values[0] });
 			const key = /** @type {Setting} */ (setting);
-			const subjects = values.map(value => split(key, value).left);
-			const same = (/** @type {string} */ value) => subjects.includes(split(key, value).left);
 			// A new skipped value would replace the remembered ones of its column.
-			const kept = key === "skip" ? [...get().skip, ...response.choices?.skip.filter(same) ?? []] : get()[key].filter(value => !same(value));
-			return set({ ...get(), [key]: Array.from(new Set([...kept, ...values])) });
+			const columns = key === "skip" ? values.map(value => split(key, value).left) : [];
+			const remembered = response.choices?.skip.filter(value => columns.includes(split("skip", value).left)) ?? [];
+			return set({ ...get(), [key]: combine(key, [...get()[key], ...remembered], values) });
 		},
 
-		/** The choices in force, folded away, each with a button that undoes it. @param {ImportGuestsResponse} response */
-		inForce(response) {
+		/** Adds column choices, and drops the earlier ones that name this column. @param {string} reference @param {string[]} values */
+		setColumn(reference, values) {
+			const others = get().column.filter(choice => split("column", choice).right !== reference);
+			return set({ ...get(), column: combine("column", others, values) });
+		},
+
+		/** The choices in force, folded away, each with a button that undoes it. @param {Preview} preview */
+		inForce(preview) {
+			const { response } = preview;
 			const choices = response.choices ?? get();
-			const rows = settings.flatMap(setting => (choices[setting] ?? []).map(choice => drawChoice(choice, setting, response)));
+			const rows = settings.flatMap(setting => (choices[setting] ?? []).map(choice => drawChoice(choice, setting, preview)));
 			if (choices.sheet) rows.unshift(h("li", { key: "sheet" }, h("span", {}, describe("sheet", choices.sheet, response))));
-			return (rows.length > 0 || changed()) && more(words.inForce({ n: rows.length }), h("ul", { className: "lines" }, rows), reset());
+			return (rows.length > 0 || changed()) && more(words.inForce({ n: rows.length }), h("ul", { className: "lines" }, rows), reset(preview));
 		},
 	};
 }

@@ -98,6 +98,7 @@ export async function guestDialog({ api, store, operator, may }, list, listed) {
 	function discard(other) {
 		chosen = other;
 		details.discard();
+		matches.clear();
 		close();
 	}
 
@@ -125,9 +126,11 @@ export async function guestDialog({ api, store, operator, may }, list, listed) {
 	async function addIfNew(attendee) {
 		matches.clear();
 		const found = await matches.open(attendee);
-		if (!found) throw matches.error;
+		if (matches.error) throw matches.error;
+		if (!found) return; // the entry was discarded
 		if (!found.length) await add(attendee);
 		else if (same(attendee, details.typed)) focus(".guest-dialog .same-person button");
+		else matches.clear(); // the next press checks the edited text
 	}
 
 	/** @param {Attendee} attendee */

@@ -208,6 +208,7 @@ export function importView({ api, store }, imported) {
 		if (error instanceof Refused && error.reason === "STALE") {
 			await updatePreview();
 			wasStale = true;
+			if (left?.aborted) throw new Error(words.stale);
 			return;
 		}
 		explainName(error);
@@ -268,7 +269,8 @@ export function importView({ api, store }, imported) {
 	function drawDecision() {
 		const shown = currentPreview();
 		const buttons = shown?.response.token && drawImportButtons(shown);
-		const error = applying.error ?? preview.error ?? file.error;
+		const importError = left?.aborted ? undefined : applying.error; // if it is not drawn, it appears at the top of the page
+		const error = importError ?? preview.error ?? file.error;
 		const failure = !!error && !fieldErrors(error)["options.list"] && drawFailure(error);
 		const canRetry = preview.error instanceof Refused && preview.error.passes;
 		return h("div", { className: "card import-decision", hidden: isClosed(store) || !buttons && !progressText() && !failure },

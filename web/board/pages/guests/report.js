@@ -83,7 +83,8 @@ const drawNotes = notes => more(words.notes({ n: notes.length }),
 	h("ul", { className: "bullets" }, notes.map(note => h("li", { key: note.code }, wordNotice(note)))));
 
 /** @param {{ response: ImportGuestsResponse, options: ImportOptions }} preview @param {Controls} controls */
-export function previewCard({ response, options }, controls) {
+export function previewCard(preview, controls) {
+	const { response, options } = preview;
 	const { problem, sample } = response;
 	const { questions, notes } = sortNotices(response);
 	const question = problem ? undefined : questions[0];
@@ -97,5 +98,5 @@ export function previewCard({ response, options }, controls) {
 		h("div", { className: "import-folds" },
 			drawGroups(response),
 			notes.length > 0 && drawNotes(notes),
-			!options.count && controls.inForce(response)));
+			!options.count && controls.inForce(preview)));
 }

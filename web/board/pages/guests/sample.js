@@ -79,10 +79,13 @@ function drawHeading(column, all, { response, controls }) {
 	function choose(value) {
 		const [, setting, choice] = /^(skip|status):(.*)/.exec(value) ?? [];
 		if (setting) return controls.add(setting, [choice], response);
-		// If several columns had the role, another one keeps it.
-		const freed = fieldNames[role] ? [`${role}=${all.find(other => other !== column && other.role === role)?.reference ?? ""}`] : [];
+		// Another column keeps the role if it has just been given it, or if several had it.
+		const others = all.filter(other => other !== column);
+		const given = others.find(other => controls.get().column.includes(`${role}=${other.reference}`));
+		const keeper = given ?? others.find(other => other.role === role);
+		const freed = fieldNames[role] && value !== role ? [`${role}=${keeper?.reference ?? ""}`] : [];
 		const assigned = fieldNames[value] ? [`${value}=${reference}`] : [];
-		return controls.add("column", [...freed, ...assigned], response);
+		return controls.setColumn(reference, [...freed, ...assigned]);
 	}
 
 	const props = { id: `import-column-${number}`, ariaLabel: words.useOf({ column: name }) };
