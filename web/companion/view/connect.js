@@ -1,7 +1,7 @@
 /** The screen that a scanned QR code or badge opens. Nothing is signed before the person presses Connect. */
 
 import { button } from "../../lib/ui/action.js";
-import { focus, h } from "../../lib/ui/draw.js";
+import { focusIfLost, h } from "../../lib/ui/draw.js";
 import badgeWords from "../../words/badge.js";
 import companionWords from "../../words/companion.js";
 import meetingWords from "../../words/meeting.js";
@@ -43,7 +43,7 @@ const leave = ({ following: [next] }) => location.replace(next ? offerFragment(n
 function claimButton(lookup) {
 	async function run() {
 		await lookup.claim();
-		focus(".connect h1");
+		focusIfLost(".connect h1");
 	}
 	return actionButton(words.badge.claim, { key: lookup.id, className: "act", subject: lookup.id, run });
 }

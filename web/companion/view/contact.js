@@ -98,7 +98,7 @@ const allContacts = visit => contactsOf(visit).filter(person => !hasLeft(person)
 
 /**
  * A button that saves one friend, or all friends and the waiting people with a name or note.
- * @param {Visit} visit @param {{ place: string, friend?: Friend, action?: Action }} options place is as in downloadHelp
+ * @param {Visit} visit @param {{ place: string, friend?: Friend, action: Action }} options place is as in downloadHelp
  */
 export const saveButton = (visit, { place, friend, action }) => button(friend ? words.saveContact : words.exportVCard, {
 	className: "act",

@@ -51,7 +51,11 @@ function reportFriend(visit, friend) {
 	return report(visit, { wearer, card: {} }, { likeness });
 }
 
-/** The buttons that end a friendship or report the friend. @param {Visit} visit @param {Friend} friend @param {Action} action */
+/** @param {Visit} visit @param {Friend} friend @param {Action} action */
+export const reportFriendButton = (visit, friend, action) =>
+	button(reportLabel, { className: "danger report", action, run: () => reportFriend(visit, friend) });
+
+/** The buttons that end a friendship. @param {Visit} visit @param {Friend} friend @param {Action} action */
 export function partingButtons(visit, friend, action) {
 	const name = `\u2068${nameOf(friend)}\u2069`; // isolated, so that its direction does not affect the sentence around it
 
@@ -68,6 +72,5 @@ export function partingButtons(visit, friend, action) {
 	return [
 		button(words.unfriend, { className: "danger", action, run: unfriend }),
 		button(words.block, { className: "danger", action, run: block }),
-		button(reportLabel, { className: "danger report", run: () => reportFriend(visit, friend) }),
 	];
 }

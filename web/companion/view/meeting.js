@@ -13,7 +13,7 @@ import { hasLeft, nameOf, saveButton } from "./contact.js";
 import { downloadHelp } from "./download.js";
 import { pinsOf, sharedContacts } from "./friend.js";
 import { noteField } from "./note.js";
-import { find } from "./screen.js";
+import { actionMenu, find } from "./screen.js";
 import { emptyPin, waitingName, waitingStatus } from "./waiting.js";
 
 /**
@@ -84,12 +84,16 @@ function drawFriend(visit, friend, recent) {
 /** The note and Save contact. @param {Visit} visit @param {Person} person */
 function drawControls(visit, person) {
 	const place = `meeting ${idOf(person)}`;
-	const save = !isWaiting(person) && !person.erased && saveButton(visit, { place, friend: person });
+	const friend = !isWaiting(person) && !person.erased && person;
 	return noteField({
 		visit,
 		person,
 		inputProps: { rows: 1, ariaLabel: friendWords.privateNote, placeholder: friendWords.privateNote },
-		layout: ({ input, status }) => [h("menu", {}, h("div", {}, input), h("span", {}, save)), downloadHelp(place), status],
+		layout: ({ input, status }) => [
+			actionMenu(action => [h("div", {}, input), h("span", {}, friend && saveButton(visit, { place, friend, action }))]),
+			downloadHelp(place),
+			status,
+		],
 	});
 }
 

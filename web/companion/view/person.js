@@ -1,14 +1,14 @@
 /** One friend or waiting person, in a row, a card or a sheet. Both have one structure, so an accepted request changes it in place. */
 
-import { button } from "../../lib/ui/action.js";
-import { h, withProps } from "../../lib/ui/draw.js";
+import { Action, button } from "../../lib/ui/action.js";
+import { component, h, withProps } from "../../lib/ui/draw.js";
 import words from "../../words/friends.js";
 import { findPerson, isWaiting } from "../model/waiting.js";
 import { met, nameOf, saveButton } from "./contact.js";
 import { downloadHelp } from "./download.js";
-import { partingButtons, pinsOf, sharedContacts } from "./friend.js";
+import { partingButtons, pinsOf, reportFriendButton, sharedContacts } from "./friend.js";
 import { noteField } from "./note.js";
-import { actionMenu } from "./screen.js";
+import { actionMenu, failure } from "./screen.js";
 import { openSheet } from "./sheet.js";
 import { friendTrade } from "./trade-offers.js";
 import { emptyPin, waitingChoices, waitingLabel, waitingName, waitingStatus } from "./waiting.js";
@@ -52,16 +52,24 @@ const aboutFriend = (visit, friend, { scanned = false, collapsed }) => [
 /** @param {Visit} visit @param {Waiting} person */
 const aboutWaiting = (visit, person) => h("p", { className: "no-contact", role: "status" }, waitingStatus(visit, person));
 
-/** @param {Visit} visit @param {Friend} friend @param {Context} context */
-const friendMenu = (visit, friend, { place, scanned }) => actionMenu(action => [
-	!friend.erased && saveButton(visit, { place, friend }),
-	!scanned && !visit.finished && partingButtons(visit, friend, action),
-], { key: "friend" });
+/** Save contact and Report work offline, so they do not wait for a slow Unfriend or Block. */
+const friendMenu = component((/** @type {Context & { visit: Visit, friend: Friend }} */ _) => {
+	const saving = new Action();
+	const parting = new Action();
+	const reporting = new Action();
+
+	return ({ visit, friend, place, scanned }) => [
+		h("menu", {},
+			!friend.erased && saveButton(visit, { place, friend, action: saving }),
+			!scanned && !visit.finished && [partingButtons(visit, friend, parting), reportFriendButton(visit, friend, reporting)]),
+		[saving, parting, reporting].map(failure),
+	];
+});
 
 /** @param {Visit} visit @param {Waiting} person */
 function waitingMenu(visit, person) {
 	const choices = waitingChoices(visit, person);
-	return actionMenu(action => choices.map(({ label, ...options }) => button(label, { ...options, action })), { key: "waiting" });
+	return actionMenu(action => choices.map(({ label, ...options }) => button(label, { ...options, action })));
 }
 
 /** A person's contacts or state, the note about them, and the actions. @param {Visit} visit @param {Person} person @param {Context} context */
@@ -72,7 +80,7 @@ export const personDetails = (visit, person, context) => [
 		person,
 		layout: ({ input, status }) => h("div", { className: "private" }, h("label", {}, words.privateNote, input), status),
 	}),
-	isWaiting(person) ? waitingMenu(visit, person) : friendMenu(visit, person, context),
+	isWaiting(person) ? waitingMenu(visit, person) : friendMenu({ visit, friend: person, ...context }),
 	downloadHelp(context.place),
 ];
 

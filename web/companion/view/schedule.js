@@ -9,7 +9,7 @@ import { saveButton } from "./contact.js";
 import { downloadHelp } from "./download.js";
 import { copyLink } from "./earlier.js";
 import { mailContactsButton } from "./email.js";
-import { dateTime } from "./screen.js";
+import { actionMenu, dateTime } from "./screen.js";
 
 /** @import { Visit } from "../model/visit.js" */
 
@@ -50,6 +50,6 @@ export function closingNotice(visit, place) {
 	return h("div", { className: "notice closing" },
 		h("strong", {}, words.keepContacts),
 		h("p", {}, whenDeleted(visit)),
-		h("menu", {}, saveButton(visit, { place }), recapLink(), mailContactsButton(visit), copyLink(visit)),
+		actionMenu(action => [saveButton(visit, { place, action }), recapLink(), mailContactsButton(visit), copyLink(visit)]),
 		downloadHelp(place));
 }
