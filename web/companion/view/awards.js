@@ -44,6 +44,7 @@ export const shareMedal = component((/** @type {{ visit: Visit, medal: Medal }} 
 	const link = new Resource(async () => linkTo(medal, await visit.actions.certificate(medal, true)));
 	const action = new Action();
 	const ariaLabel = `${words.share}: ${medalName(medal)}`;
+	const share = (/** @type {string} */ url) => ({ title: medalName(medal), url });
 
 	async function onmount() {
 		const stored = visit.store.state[medal];
@@ -59,7 +60,7 @@ export const shareMedal = component((/** @type {{ visit: Visit, medal: Medal }} 
 	}
 
 	return () => [
-		copyButton({ label: words.share, text: link.value?.url ?? loadURL, share: link.value, className: "act", ariaLabel, action, onmount }),
+		copyButton({ label: words.share, text: link.value?.url ?? loadURL, share, className: "act", ariaLabel, action, onmount }),
 		failure(action),
 	];
 });

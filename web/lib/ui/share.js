@@ -32,18 +32,21 @@ async function openShareSheet(data) {
 }
 
 /**
- * With `share`, the button opens the system's share sheet, and copies the text only if there is none. A function supplies the text at the press.
- * @typedef {Omit<import("./action.js").ButtonOptions, "run"> & { label: string, text: string | (() => string | Promise<string>), share?: ShareData }} CopyOptions
+ * @typedef {object} Content
+ * @property {string | (() => string | Promise<string>)} text a function supplies it at the press
+ * @property {ShareData | ((text: string) => ShareData)} [share] opens the system's share sheet. The text is copied only if there is none
  */
+/** @typedef {Omit<import("./action.js").ButtonOptions, "run"> & Content & { label: string }} CopyOptions */
 
 /** A button that copies text, and confirms it in its label. */
 export const copyButton = component((/** @type {CopyOptions} */ _) => {
 	let copied = false;
 
-	/** @param {string | Promise<string>} text @param {ShareData} [share] */
-	async function give(text, share) {
-		if (share && await openShareSheet(share)) return;
-		copied = await copy(typeof text === "string" ? text : await text); // Safari allows copying only during the press
+	/** @param {string | Promise<string>} source @param {Content["share"]} share */
+	async function give(source, share) {
+		const text = typeof source === "string" ? source : await source; // Safari allows sharing and copying only during the press
+		if (share && await openShareSheet(typeof share === "function" ? share(text) : share)) return;
+		copied = await copy(text);
 		setTimeout(() => {
 			copied = false;
 			redraw();
