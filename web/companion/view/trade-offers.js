@@ -28,6 +28,9 @@ import { drawTerms, friendName, friendOf, getting, giving, naming, namingText, s
  * @property {Control[]} [controls]
  */
 
+/** How often a friend's card checks whether their spares are due to be loaded again. */
+const checkSparesMs = 5_000;
+
 /** @param {Visit} visit @param {TradeOffer} offer */
 export const otherParty = ({ app }, { sender, recipient }) => sender === app.wearer ? recipient : sender;
 
@@ -167,6 +170,24 @@ function cardsWith(visit, wearer) {
 	return [...news, suggestionCard(visit, wearer, { swap: spares && bestSwap(trading.entries, spares) })];
 }
 
+/**
+ * Loads a friend's spares, and keeps them up to date while the list is visible.
+ * @param {Visit} visit @param {string} friend @param {{ list: HTMLElement, signal: AbortSignal }} mounted
+ */
+function followSpares(visit, friend, { list, signal }) {
+	const { store, trading } = visit;
+
+	function check() {
+		const isVisible = !document.hidden && !list.closest("[hidden]");
+		if (isVisible && friendOf(visit, friend)) trading.loadSpares({ friend });
+	}
+
+	trading.loadSpares({ friend, opened: true });
+	store.addEventListener("change", check, { signal });
+	const timer = setInterval(check, checkSparesMs);
+	signal.addEventListener("abort", () => clearInterval(timer));
+}
+
 /** The part of a friend's card with the news and offers between the two, or else the best swap. @param {Visit} visit @param {string} wearer */
 export function friendTrade(visit, wearer) {
 	const { trading } = visit;
@@ -174,7 +195,6 @@ export function friendTrade(visit, wearer) {
 	return tradeCards({
 		visit,
 		cards: cardsWith(visit, wearer),
-		onmount: () => trading.loadSpares({ friend: wearer, opened: true }),
-		ondraw: () => trading.loadSpares({ friend: wearer }),
+		onmount: (list, signal) => followSpares(visit, wearer, { list, signal }),
 	});
 }
