@@ -85,6 +85,8 @@ const introduce = visit => new Promise(done => {
 	const values = { name: invited?.name ?? "", organisation: invited?.organisation ?? "", contact: invited?.email ?? "", onWall: false };
 	/** @type {{ input: InputName, text: string } | undefined} */
 	let problem;
+	/** A save ends the screen, so an edit during it would be lost. */
+	const isLocked = () => action.busy && !problem;
 
 	/** @param {Audience} audience @returns {typeof problem} */
 	function findMissing(audience) {
@@ -108,7 +110,7 @@ const introduce = visit => new Promise(done => {
 			values[name] = text;
 			if (problem?.input === name) problem = undefined;
 		}
-		const input = h("input", { name, dir: "auto", ...props, ...bind(values[name], change) });
+		const input = h("input", { name, dir: "auto", readOnly: isLocked(), ...props, ...bind(values[name], change) });
 		return h("label", {}, words[name], withProblem(input, problem?.input === name && problem.text));
 	}
 
@@ -119,7 +121,7 @@ const introduce = visit => new Promise(done => {
 		drawField("contact", { ...verbatim, autocomplete: "email", placeholder: words.contactPlaceholder }),
 		drawPreview(visit, values),
 		h("small", {}, words.whoSees),
-		box(words.onWall, bind(values.onWall, checked => { values.onWall = checked; })),
+		box(words.onWall, { disabled: isLocked(), ...bind(values.onWall, checked => { values.onWall = checked; }) }),
 		submitButton(words.shareAndContinue, { type: "submit", action }),
 		failure(action),
 		h("menu", {}, button(words.shareNameOnly, { action, run: () => save(onlyMe) }), button(words.skip, { run: () => done() })),

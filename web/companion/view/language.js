@@ -42,10 +42,11 @@ export const languageChoice = component((/** @type {Account} */ _) => {
 	}
 
 	/** @param {string} tag @param {Account} account */
-	function choose(tag, account) {
+	async function choose(tag, account) {
 		clearProblems();
 		action = new Action();
-		return action.run(() => switchTo(tag, account));
+		const succeeded = await action.run(() => switchTo(tag, account));
+		if (!succeeded && download.hasKey(tag)) download.clear();
 	}
 
 	return account => [
@@ -53,7 +54,7 @@ export const languageChoice = component((/** @type {Account} */ _) => {
 			h("select", {
 				name: "language",
 				ariaLabel: words.choose,
-				value: action.busy && download.key || lang,
+				value: download.key ?? lang, // the choice stays while the page reloads
 				onchange: event => choose(event.target.value, account),
 			}, Object.entries(languageNames).map(([tag, name]) => h("option", { value: tag, lang: tag }, name)))),
 		drawFailure(action),
