@@ -386,10 +386,10 @@ func TestKeyboard(t *testing.T) {
 	v.checkRequests(&venue{Fixture: w, t: t, browser: ctx})
 }
 
-// dismissToast removes a toast, whose timer could otherwise change the tab order during checkView.
+// dismissToast waits until a visible toast has gone. Its timer could otherwise change the tab order during checkView.
 func (v visitor) dismissToast() {
 	v.Helper()
-	evaluate[bool](v.window, `document.querySelector("#met").replaceChildren() ?? true`)
+	v.until(`!document.querySelector("#met a")`)
 }
 
 // checkRequests has two people use the wearer's link, and accepts them and starts group mode with keys.

@@ -45,7 +45,8 @@ func (v guest) checkMeFits() {
 	v.until(usable(meRow("data"), "true"))
 	v.capture("me")
 	// A toast adds room to scroll while it is shown.
-	if height := evaluate[int](v.window, `(document.querySelector("#met").replaceChildren(), document.documentElement.scrollHeight)`); height > 844 {
+	v.dismissToast()
+	if height := evaluate[int](v.window, `document.documentElement.scrollHeight`); height > 844 {
 		v.Errorf("Me in %s is %d px high, want at most 844", v.lang, height)
 	}
 }
