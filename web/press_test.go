@@ -43,6 +43,11 @@ func TestPress(t *testing.T) {
 	b.KeysNow("\r")
 	want("a key after a move", "Ben")
 
+	change("covered", true)
+	change("covered", false)
+	b.ClickAt(at)
+	want("a click on a control that was just uncovered", "")
+
 	b.PressDown(control)
 	change("name", "Cleo")
 	b.ReleaseAt(at)

@@ -16,7 +16,7 @@ export function start() {
 		return lastTimer;
 	};
 	window.clearTimeout = id => timers.delete(id);
-	mount(document.body, () => h("main", {}, view(state)));
+	mount(document.body, () => h("main", {}, view(state), state.covered && h("div", { style: { position: "fixed", inset: 0 } })));
 }
 
 export function change(changes) {

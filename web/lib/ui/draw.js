@@ -98,13 +98,13 @@ export function drawNow() {
 	/** @type {import("./patch.js").Pass} */
 	const pass = { afterwards: [], handle };
 	const focused = ancestry(document.activeElement);
-	drawing = true;
 	guardPresses(() => {
+		drawing = true;
 		for (const root of roots) reporting(() => drawRoot(root, pass));
+		drawing = false;
+		keepFocus(focused);
+		for (const hook of pass.afterwards) reporting(hook); // a hook may scroll
 	});
-	drawing = false;
-	keepFocus(focused);
-	for (const hook of pass.afterwards) reporting(hook);
 }
 
 /** Throws if a view is being drawn. Views must not start requests or change stores. */

@@ -18,18 +18,29 @@ let hold;
 /** Resolves when the press on a control ends. It is undefined if there is none. */
 export const pressEnded = () => hold?.done.promise;
 
-/** @param {Element} control */
-const measure = control => ({ subject: control.getAttribute("data-subject"), box: control.getBoundingClientRect() });
+/** The subject and the place of each consequential control. */
+function measure() {
+	const dialog = document.querySelector("body > dialog:last-of-type"); // one that has just closed counts until it is removed
+	return new Map(Array.from(document.querySelectorAll(consequential), control => {
+		const box = control.getBoundingClientRect();
+		const behindDialog = !!dialog && !dialog.contains(control);
+		const covered = behindDialog || !box.width || !control.contains(document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2));
+		return [control, { subject: control.getAttribute("data-subject"), box, covered }];
+	}));
+}
 
 /** Changes the DOM, and guards the consequential controls that the change disturbs. @param {() => void} change */
 export function guardPresses(change) {
-	const measured = new Map(Array.from(document.querySelectorAll(consequential), control => [control, measure(control)]));
+	const measured = measure();
 	change();
-	const controls = Array.from(document.querySelectorAll(consequential), control => ({ control, ...measure(control) }));
-	for (const { control, subject, box } of controls) {
+	for (const [control, { subject, box, covered }] of measure()) {
 		const before = measured.get(control);
-		if (before?.subject !== subject || !before.box.width && box.width) unsettle(control, { onlyMoved: false });
-		else if (Math.hypot(box.x - before.box.x, box.y - before.box.y) >= minMovePixels) unsettle(control, { onlyMoved: true });
+		if (before?.subject !== subject || !before.box.width && box.width) {
+			unsettle(control, { onlyMoved: false });
+			continue;
+		}
+		const moved = Math.hypot(box.x - before.box.x, box.y - before.box.y) >= minMovePixels;
+		if (moved || before.covered && !covered) unsettle(control, { onlyMoved: true });
 	}
 }
 
@@ -50,6 +61,9 @@ function unsettle(control, { onlyMoved }) {
 /** @param {Event} event @param {string} selector */
 const targetOf = ({ target }, selector) => target instanceof Element && target.closest(selector) || undefined;
 
+/** A label stands for its control. @param {Event} event */
+const consequentialTarget = event => targetOf(event, consequential) ?? targetOf(event, "label")?.querySelector(consequential) ?? undefined;
+
 /** @param {Element} control @param {MouseEvent} click */
 function accepts(control, click) {
 	const byKey = click.detail === 0;
@@ -69,18 +83,21 @@ function endPress() {
 }
 
 addEventListener("pointerdown", event => {
-	press = { aimedAt: targetOf(event, consequential), disturbed: new Set(document.querySelectorAll("[data-settling]")) };
+	press = { aimedAt: consequentialTarget(event), disturbed: new Set(document.querySelectorAll("[data-settling]")) };
 	if (!targetOf(event, "button, a, summary, label, [type=checkbox], [type=radio]")) return;
 	hold ??= { timer: setTimeout(endHold, maxHoldMs), done: Promise.withResolvers() };
 }, { capture: true });
 
 addEventListener("click", event => {
-	const control = targetOf(event, consequential);
+	const control = consequentialTarget(event);
 	if (!control || accepts(control, event)) return;
 	event.preventDefault();
 	event.stopPropagation();
 	endPress();
 }, { capture: true });
 
-addEventListener("click", endPress);
+addEventListener("click", event => {
+	const controlClickFollows = !targetOf(event, consequential) && consequentialTarget(event);
+	if (!controlClickFollows) endPress();
+});
 addEventListener("pointercancel", endPress);
