@@ -65,4 +65,10 @@ func TestPress(t *testing.T) {
 	call("runTimers")
 	b.ReleaseAt(at)
 	want("a move under the finger", "Dev")
+
+	b.PressDown(control)
+	change("covered", true)
+	call("runTimers")
+	b.ReleaseAt(at)
+	want("a banner that appears during a press", "Dev")
 }

@@ -10,7 +10,7 @@ test("keyed elements and their focus survive any reordering", () => {
 	let seed = 1;
 	const random = n => (seed = seed * 48271 % 2147483647) % n;
 	let ids = [];
-	mount(document.body, () => h("form", {}, ids.map(id => h("input", { key: id, id })), h("hr")));
+	mount(document.body, () => h("main", {}, ids.map(id => h("input", { key: id, id })), h("hr")));
 	for (let round = 0; round < 500; round++) {
 		const before = ids.map(id => find(`#${id}`));
 		const focused = before[random(before.length)];
@@ -20,10 +20,10 @@ test("keyed elements and their focus survive any reordering", () => {
 		ids = [];
 		for (const id of "abcdefg") if (random(4)) ids.splice(random(ids.length + 1), 0, id);
 		drawNow();
-		equal(Array.from(find("form").children, child => child.id), [...ids, ""]);
+		equal(Array.from(find("main").children, child => child.id), [...ids, ""]);
 		ok(before.every(element => element.isConnected === ids.includes(element.id)), "an element was replaced");
 		if (focused?.isConnected) ok(document.activeElement === focused && !blurred, "the focus was lost");
-		else if (focused) equal(document.activeElement.tagName, "FORM");
+		else if (focused) equal(document.activeElement.tagName, "MAIN");
 	}
 });
 

@@ -157,8 +157,8 @@ function reporting(work) {
 /** An element and its ancestors inside the body. @param {Element | null} element @returns {HTMLElement[]} */
 const ancestry = element => element instanceof HTMLElement && element !== document.body ? [element, ...ancestry(element.parentElement)] : [];
 
-/** A screen reader announces these by their role or name. It would read out all the text of a plain element. */
-const containers = "ul, ol, menu, table, form, fieldset, dialog, main, [aria-label], [aria-labelledby]";
+/** A screen reader announces these by their role. It would read out all the text of a plain element. */
+const containers = "ul, ol, menu, dialog, main";
 
 /** If the focused element was removed or hidden, its container gets the focus. Another control would act on the next key press. @param {HTMLElement[]} focused */
 function keepFocus(focused) {

@@ -14,6 +14,8 @@ const settling = new WeakMap();
 let press;
 /** @type {{ timer: number, done: PromiseWithResolvers<void> } | undefined} */
 let hold;
+/** The control on which a pointer is down. @type {{ control: Element, event: PointerEvent } | undefined} */
+let down;
 
 /** Resolves when the press on a control ends. It is undefined if there is none. */
 export const pressEnded = () => hold?.done.promise;
@@ -33,6 +35,7 @@ function measure() {
 export function guardPresses(change) {
 	const measured = measure();
 	change();
+	followPressed();
 	for (const [control, { subject, box, covered }] of measure()) {
 		const before = measured.get(control);
 		if (before?.subject !== subject || !before.box.width && box.width) {
@@ -41,6 +44,18 @@ export function guardPresses(change) {
 		}
 		const moved = Math.hypot(box.x - before.box.x, box.y - before.box.y) >= minMovePixels;
 		if (moved || before.covered && !covered) unsettle(control, { onlyMoved: true });
+	}
+}
+
+/** Sends the release to the pressed control, if a redraw has moved or covered it. */
+function followPressed() {
+	if (!down?.control.isConnected) return;
+	const { control, event } = down;
+	if (control.contains(document.elementFromPoint(event.clientX, event.clientY))) return;
+	try {
+		control.setPointerCapture(event.pointerId);
+	} catch { // the pointer has gone without an event
+		down = undefined;
 	}
 }
 
@@ -84,7 +99,9 @@ function endPress() {
 
 addEventListener("pointerdown", event => {
 	press = { aimedAt: consequentialTarget(event), disturbed: new Set(document.querySelectorAll("[data-settling]")) };
-	if (!targetOf(event, "button, a, summary, label, [type=checkbox], [type=radio]")) return;
+	const control = targetOf(event, "button, a, summary, label, [type=checkbox], [type=radio]");
+	down = control && { control, event };
+	if (!control) return;
 	hold ??= { timer: setTimeout(endHold, maxHoldMs), done: Promise.withResolvers() };
 }, { capture: true });
 
@@ -101,3 +118,4 @@ addEventListener("click", event => {
 	if (!controlClickFollows) endPress();
 });
 addEventListener("pointercancel", endPress);
+for (const type of ["pointerup", "pointercancel"]) addEventListener(type, () => down = undefined, { capture: true });
