@@ -1,9 +1,12 @@
 /** The wall's stage and layout. */
 
+import { showBrand } from "../lib/brand.js";
 import { Graph } from "../wall/graph.js";
 import { Layout } from "../wall/layout.js";
+import { Sprites } from "../wall/sprites.js";
 import { Stage } from "../wall/stage.js";
 import { equal, ok, test } from "./harness.js";
+import { until } from "./tab.js";
 
 test("the stage shows only a burst's latest meetings, and drops a withdrawn name or friendship", () => {
 	const element = document.createElement("div"), graph = new Graph(), stage = new Stage(element), seen = [];
@@ -114,4 +117,23 @@ test("without groups, the strong lines can be followed and leave nobody out", ()
 		const [crossings, leftOut] = tangle(people, friendships);
 		ok(crossings <= 0.5 && leftOut === 0, `${people} people: a line crosses ${crossings} others, and ${leftOut} have none`);
 	}
+});
+
+test("a pin whose picture failed to load is painted again", async () => {
+	const red = new OffscreenCanvas(8, 8).getContext("2d");
+	red.fillStyle = "#f00";
+	red.fillRect(0, 0, 8, 8);
+	const collectible = { id: "gopher", picture: "/missing.png" };
+	showBrand({ name: "", collectibles: [collectible] });
+	const sprites = new Sprites();
+	const person = { number: 1, background: "gopher" };
+	function centre() {
+		sprites.paint();
+		return sprites.of(person, 64)?.getContext("2d").getImageData(32, 32, 1, 1).data;
+	}
+	const isRed = ([r, g]) => r > 200 && g < 100;
+	await until(centre);
+	ok(!isRed(centre()), "the motif is red too");
+	collectible.picture = URL.createObjectURL(await red.canvas.convertToBlob());
+	await until(() => isRed(centre()));
 });

@@ -2,6 +2,7 @@
 
 import { make } from "../lib/dom.js";
 import { drawPin } from "../lib/enamel.js";
+import { pictureIn } from "../lib/enamel-picture.js";
 import { pinOf } from "./pins.js";
 
 /** @import { Pin } from "../lib/enamel.js" */
@@ -59,12 +60,15 @@ export class Sprites {
 	/** @param {Sprite} sprite */
 	async #paintOne(sprite) {
 		const { pin, size } = sprite, canvas = make("canvas", { width: size, height: size });
+		const retry = () => setTimeout(() => sprite.look === this.#look && this.#waiting.add(sprite), retryMs);
+		const hasPicture = await pictureIn(pin, size).then(() => true, () => false);
 		try {
 			await drawPin(/** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d")), pin, 0, 0, size);
 			sprite.canvas = canvas;
 			this.#changed = true;
+			if (!hasPicture) retry(); // the pin shows its motif meanwhile
 		} catch { // the catalogue of parts is unavailable
-			setTimeout(() => this.#waiting.add(sprite), retryMs);
+			retry();
 		}
 	}
 }
