@@ -106,7 +106,7 @@ lint: ## Lint every Go module, tests included (LINT_TAGS)
 TSGO := go run -modfile=tools/web.mod -gcflags='github.com/microsoft/typescript-go/...=-N -l' github.com/microsoft/typescript-go/cmd/tsgo
 
 web-lint: ## Type-check the JavaScript
-	$(TSGO) --allowJs --checkJs --strict --noEmit --target es2024 --lib es2024,dom,dom.iterable $$(find web -name '*.js' -not -path 'web/tests/*') web/words/modules.d.ts
+	$(TSGO) --allowJs --checkJs --strict --noUnusedLocals --noEmit --target es2024 --lib es2024,dom,dom.iterable $$(find web -name '*.js' -not -path 'web/tests/*') web/words/modules.d.ts
 
 shell-lint: ## Lint the CI and tool scripts
 	shellcheck --external-sources .ci/* tools/check-api tools/fuzz tools/go-image tools/image-files tools/in-memory tools/link-cache tools/run-tests
