@@ -336,7 +336,7 @@ func TestKeyboard(t *testing.T) {
 	v.tabTo("Connect")
 	v.keys("\r")
 	v.sees("Waiting for an answer")
-	v.dismissToast()
+	v.awaitNoToast()
 	v.checkView("sent request")
 	friend.until(`document.querySelector("nav [data-badge]")`)
 	friend.press("views.tap")
@@ -344,7 +344,7 @@ func TestKeyboard(t *testing.T) {
 	v.sees("New friend!")
 	v.celebrates("Aquatics")
 	v.until(`!document.querySelector(".sent li")`)
-	v.dismissToast()
+	v.awaitNoToast()
 	v.checkView("meeting card")
 	v.tabTo("Private note")
 	v.keys("Likes judo")
@@ -386,8 +386,8 @@ func TestKeyboard(t *testing.T) {
 	v.checkRequests(&venue{Fixture: w, t: t, browser: ctx})
 }
 
-// dismissToast waits until a visible toast has gone. Its timer could otherwise change the tab order during checkView.
-func (v visitor) dismissToast() {
+// awaitNoToast waits until a visible toast has gone. Its timer could otherwise change the tab order during checkView.
+func (v visitor) awaitNoToast() {
 	v.Helper()
 	v.until(`!document.querySelector("#met a")`)
 }
@@ -405,7 +405,7 @@ func (v visitor) checkRequests(at *venue) {
 	v.keys("\r")
 	at.scanAll(poll[string](v, "globalThis.shared"), people)
 	v.until(usable(".request-count", `e.innerText.includes("2 friend requests")`))
-	v.dismissToast()
+	v.awaitNoToast()
 	v.checkView("request count")
 	v.tabTo("2 friend requests")
 	v.keys("\r\t")
@@ -417,6 +417,6 @@ func (v visitor) checkRequests(at *venue) {
 	v.tabTo("Group mode")
 	v.keys(" ")
 	v.until(`document.activeElement.ariaChecked === "true"`)
-	v.dismissToast()
+	v.awaitNoToast()
 	v.checkView("group mode")
 }

@@ -122,7 +122,7 @@ func TestBoardInvitations(t *testing.T) {
 	zoe.connectTo(other.scan())
 	other.hasFriends(1)
 	other.showLayout("list")
-	other.mouseClick(usable(".friends summary", `e.innerText.includes("Zoë Martin") && e.innerText.includes("Acme <Labs>")`))
+	other.click(usable(".friends summary", `e.innerText.includes("Zoë Martin") && e.innerText.includes("Acme <Labs>")`))
 	other.sees("saveContact")
 	other.wantTexts(".friends dd", "zoe@acme.example")
 	zoe.showLayout("list")

@@ -69,7 +69,7 @@ func (v guest) isAna() {
 	v.until(usable(".owner", `e.innerText.startsWith("Ana")`)) // her code has the name on every device
 	v.hasFriends(1)
 	v.showLayout("list")
-	v.mouseClick(usable(".friends summary", `e.innerText.includes("Ben")`))
+	v.click(usable(".friends summary", `e.innerText.includes("Ben")`))
 	v.until(`document.querySelector(".friends textarea")?.value === "Wants the slides"`)
 }
 
@@ -96,7 +96,7 @@ func TestCompanionRecovery(t *testing.T) {
 	ben.connectTo(ana.scan())
 	ana.sees("remindLink")
 	ana.showLayout("list")
-	ana.mouseClick(usable(".friends summary", "true"))
+	ana.click(usable(".friends summary", "true"))
 	ana.paste(usable(".friends textarea", "true"), "Wants the slides")
 	ana.keys("\t")
 	ana.sees("saved")

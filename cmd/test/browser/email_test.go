@@ -280,7 +280,7 @@ func TestCompanionWithoutMail(t *testing.T) {
 	ben.suggestsNothing()
 	ana.connectTo(ben.scan())
 	ben.suggests("keep.install")
-	ben.mouseClick(usable(".suggestion .act", "true"))
+	ben.click(usable(".suggestion .act", "true"))
 	ben.until(`window.prompted`)
 	ben.suggestsNothing()
 

@@ -48,12 +48,6 @@ func (v visitor) expand(details string) {
 	v.clickUnless("("+details+`)?.querySelector("summary")`, "("+details+")?.open")
 }
 
-// mouseClick is the same as click.
-func (v visitor) mouseClick(element string) {
-	v.Helper()
-	v.driver().ClickElement(element)
-}
-
 // paste waits for a field or a select, and replaces its value. The field keeps the focus.
 func (v visitor) paste(element, text string) {
 	v.Helper()

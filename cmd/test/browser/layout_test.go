@@ -76,7 +76,7 @@ func (v *venue) checkMainScreens(ana, ben handset) {
 		h.checkLayout("sheet")
 		h.click(usable(".sheet .close", "true"))
 		h.showLayout("list")
-		h.mouseClick(usable(".friends summary", "true"))
+		h.click(usable(".friends summary", "true"))
 		h.checkLayout("friends")
 		h.showView("tap")
 		h.press("editPin")

@@ -45,7 +45,7 @@ func (v guest) checkMeFits() {
 	v.until(usable(meRow("data"), "true"))
 	v.capture("me")
 	// A toast adds room to scroll while it is shown.
-	v.dismissToast()
+	v.awaitNoToast()
 	if height := evaluate[int](v.window, `document.documentElement.scrollHeight`); height > 844 {
 		v.Errorf("Me in %s is %d px high, want at most 844", v.lang, height)
 	}

@@ -125,7 +125,7 @@ func TestCompanionModeration(t *testing.T) {
 	desk.picture("moderation-person")
 	wall.lacks(rude)
 	offender.seesNotice(".owner", "hidden.title")
-	offender.dismissToast()
+	offender.awaitNoToast()
 	offender.picture("hidden-home")
 	if link := offender.scan(); strings.Contains(link, "&n=") {
 		t.Errorf("a hidden wearer's code has a name: %s", link)
@@ -144,7 +144,7 @@ func TestCompanionModeration(t *testing.T) {
 	desk.confirms("Suspend", "cannot make new friends")
 	offender.seesNotice(".offers", "suspended.title")
 	offender.wantTexts(".qr, [href='#scan'], .links")
-	offender.dismissToast()
+	offender.awaitNoToast()
 	offender.checkView("suspended")
 	offender.picture("suspended-home")
 	reporter.until(usable(".meeting strong", fmt.Sprintf(`e.innerText === %q`, reporter.text("unnamed"))))

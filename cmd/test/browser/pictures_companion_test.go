@@ -119,7 +119,7 @@ func TestReadmePicturesCompanion(t *testing.T) {
 	evaluate[bool](aiko.window, `(scrollTo(0, 0), true)`)
 	editor := aiko.screens("07-editor", width, height)
 	aiko.showView("tap")
-	aiko.dismissToast()
+	aiko.awaitNoToast()
 	home := aiko.screens("08-home", width, height)
 
 	ben.showView("tap")
