@@ -162,7 +162,7 @@ const containers = "ul, ol, menu, dialog, main";
 
 /** If the focused element was removed or hidden, its container gets the focus. Another control would act on the next key press. @param {HTMLElement[]} focused */
 function keepFocus(focused) {
-	if (document.activeElement !== document.body && document.activeElement?.getClientRects().length) return;
+	if (document.activeElement !== document.body && !document.activeElement?.closest("[hidden]")) return;
 	const container = focused.find(element => element.getClientRects().length && (element === focused[0] || element.matches(containers)));
 	if (container) focusElement(container, { preventScroll: true });
 }

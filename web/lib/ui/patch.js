@@ -17,6 +17,8 @@ import { setControlState, setProperties } from "./properties.js";
 
 const textType = "#text";
 const listType = "#list";
+/** Most parts have no children, so they share this map. @type {ReadonlyMap<string | number, Part>} */
+const noParts = new Map();
 const svgTags = new Set(["svg", "g", "path", "polyline", "line", "rect", "circle", "text"]);
 
 /** @param {Child} child @returns {Description | undefined} */
@@ -33,8 +35,8 @@ export class Part {
 	#node;
 	/** @type {Description | undefined} */
 	#description;
-	/** By key, or else by position. @type {Map<string | number, Part>} */
-	#children = new Map();
+	/** By key, or else by position. */
+	#children = noParts;
 	/** The child nodes that this part has placed. Any others are left alone. @type {Node[]} */
 	#placed = [];
 	/** @type {ReturnType<Setup> | undefined} */
@@ -69,8 +71,8 @@ export class Part {
 	#updateChildren(content, pass) {
 		/** @type {Map<string | number, Part>} */
 		const children = new Map();
-		for (const [position, child] of content.entries()) {
-			const description = describe(child);
+		for (let position = 0; position < content.length; position++) {
+			const description = describe(content[position]);
 			if (!description) continue;
 			let key = description.props.key === undefined ? position : String(description.props.key);
 			while (children.has(key)) key = `${key}\n`; // children with the same key are matched in order
@@ -79,9 +81,9 @@ export class Part {
 			part.#update(description, pass);
 			children.set(key, part);
 		}
-		for (const [key, old] of this.#children) {
+		this.#children.forEach((old, key) => {
 			if (children.get(key) !== old) old.#unmount(pass);
-		}
+		});
 		this.#children = children;
 	}
 
@@ -149,6 +151,10 @@ const follows = (node, other) => !!other && (other.compareDocumentPosition(node)
 
 /** Replaces one sequence of a parent's nodes with another. @param {Node} parent @param {Node[]} before @param {Node[]} wanted @param {Node | null} end */
 function place(parent, before, wanted, end) {
+	if (!before.length) {
+		for (const node of wanted) parent.insertBefore(node, end);
+		return;
+	}
 	const staying = new Set(wanted);
 	for (const node of before) {
 		if (!staying.has(node) && node.parentNode === parent) parent.removeChild(node);

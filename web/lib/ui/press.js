@@ -23,7 +23,8 @@ export const pressEnded = () => hold?.done.promise;
 /** The subject and the place of each consequential control. */
 function measure() {
 	const dialog = document.querySelector("body > dialog:last-of-type"); // one that has just closed counts until it is removed
-	return new Map(Array.from(document.querySelectorAll(consequential), control => {
+	const shown = document.querySelectorAll(`${consequential}:not([hidden] *)`); // measuring forces a layout, even on a hidden page
+	return new Map(Array.from(shown, control => {
 		const box = control.getBoundingClientRect();
 		const behindDialog = !!dialog && !dialog.contains(control);
 		const covered = behindDialog || !box.width || !control.contains(document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2));

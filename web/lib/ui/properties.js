@@ -9,12 +9,17 @@ const attributeNames = { className: "class", htmlFor: "for", subject: "data-subj
 
 /** @param {HTMLElement} element @param {Props} props @param {Props} before @param {(type: string) => void} listen */
 export function setProperties(element, props, before, listen) {
-	for (const name in { ...before, ...props }) {
-		if (props[name] === before[name] || special.has(name)) continue;
+	/** @param {string} name */
+	function update(name) {
+		if (props[name] === before[name] || special.has(name)) return;
 		if (name === "style") setStyle(element, props.style ?? {}, before.style ?? {});
 		else if (!name.startsWith("on")) setProperty(element, name, props[name]);
 		else if (!before[name]) listen(name.slice(2));
 	}
+	for (const name in before) {
+		if (!(name in props)) update(name);
+	}
+	for (const name in props) update(name);
 }
 
 /** @param {HTMLElement} element @param {Props} style @param {Props} before */
