@@ -175,7 +175,7 @@ func TestOneRequestAtATime(t *testing.T) {
 
 func TestPageAndProxyHaveTheSameLimits(t *testing.T) {
 	for path, want := range map[string]string{
-		"web/board/pages/guests/import.js": fmt.Sprintf("maxListMiB = %d, maxInvitations = %d_%03d;", maxListBytes>>20, maxInvitations/1000, maxInvitations%1000),
+		"web/board/pages/guests/import.js": fmt.Sprintf("maxListMiB = %d;\nconst maxInvitations = %d_%03d;", maxListBytes>>20, maxInvitations/1000, maxInvitations%1000),
 		"deploy/proxy/nginx.conf":          fmt.Sprintf("client_max_body_size %dm;", max(maxListBytes, maxInvitationsBytes)>>20),
 	} {
 		if text, err := os.ReadFile("../../../../../" + path); err != nil || !strings.Contains(string(text), want) {
