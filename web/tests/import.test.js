@@ -53,7 +53,7 @@ test("an older gateway's text is shown, and its choices can be undone", async ()
 	equal(sortNotices(response).notes.length, 2);
 	let sent;
 	const controls = choiceControls({ get: noChoices, set: choices => { sent = choices; } });
-	drawn(() => controls.inForce(response));
+	drawn(() => controls.inForce({ options: {}, response }));
 	await click("summary");
 	await click("button");
 	equal(sent, { ...noChoices(), skip: ["Table=B"] });
