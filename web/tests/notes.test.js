@@ -141,3 +141,22 @@ test("random merges keep every new line, and are idempotent", () => {
 		return fresh.some(line => !merged.split("\n").includes(line)) || mergeNotes(merged, mine, [base]) !== merged && merged !== base;
 	}).slice(0, 3), []);
 });
+
+/** Stores a note about a code whose owner is not known yet. */
+const noteOnScan = text => a.outbox.put({ method: setNote, key: "pin 1", request: { wearer: "", text }, bases: [""], series: "scan" }, true);
+
+noteTest("moving a note to its owner keeps a space that was just typed", async () => {
+	noteOnScan("call on");
+	type(a, "call on ");
+	await a.outbox.moveNotes({ "pin 1": "f" });
+	drawNow();
+	equal(a.field.input.value, "call on ");
+});
+
+noteTest("a moved note continues the one that the gateway got under its scan", async () => {
+	noteOnScan("call on");
+	type(a, "call on Monday");
+	await a.outbox.moveNotes({ "pin 1": "f" });
+	const { request, bases } = a.outbox.get(setNote, "f");
+	equal(mergeNotes("call on", request.text, bases), "call on Monday");
+});

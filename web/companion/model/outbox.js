@@ -201,10 +201,12 @@ export class Outbox extends EventTarget {
 			await this.#read();
 			const wearer = owners[key], { request: { text = "" } = {}, bases = [""] } = this.get(setNote, key) ?? {}, other = this.get(setNote, wearer);
 			if (!text && !bases[0]) continue;
+			// The wearer may be typing on under the new key, and the gateway may already have the text under the old one.
+			const continued = other?.request.text?.startsWith(text) && other.request.text;
 			/** @type {Edit} */
 			const moved = {
-				method: setNote, key: wearer, request: { wearer, text: mergeNotes(other?.request.text ?? "", text, [text]) },
-				bases: other?.bases ?? bases, series: other?.series ?? crypto.randomUUID(), mergedMs: Date.now(),
+				method: setNote, key: wearer, request: { wearer, text: continued || mergeNotes(other?.request.text ?? "", text, [text]) },
+				bases: [...other?.bases ?? bases, text], series: other?.series ?? crypto.randomUUID(), mergedMs: Date.now(),
 			};
 			this.put(moved);
 			await this.#write(moved);

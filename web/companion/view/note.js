@@ -13,6 +13,7 @@ import { problemText, withProblem } from "./form.js";
  */
 /**
  * @typedef {object} Draft the field's state. outbox.js describes bases, series and mergedMs
+ * @property {string} key
  * @property {string} text
  * @property {string[]} bases
  * @property {string} series
@@ -42,7 +43,9 @@ function updated(draft, { visit, person, focused }) {
 	const mergedMs = edit?.mergedMs ?? draft.mergedMs;
 	const inUse = focused && (Date.now() - draft.typedMs < inUseMs || draft.text.trim() === stored);
 	const text = inUse && mergedMs === draft.mergedMs ? draft.text : stored;
-	const next = { ...draft, text, mergedMs, edited: draft.edited || !!edit };
+	// Once a scan's owner is known, the note has another key. The gateway may have this text from the old one.
+	const bases = draft.key === idOf(person) ? draft.bases : [...draft.bases, draft.text];
+	const next = { ...draft, key: idOf(person), text, bases, mergedMs, edited: draft.edited || !!edit };
 	if (text.trim() !== stored.trim()) return next;
 	return { ...next, bases: edit?.bases ?? [savedNote(person)], series: edit?.series ?? "" };
 }
@@ -58,7 +61,7 @@ function statusText({ edited, typedMs }, { visit: { outbox, finished }, person }
 export const noteField = component((/** @type {Options} */ { visit }) => {
 	const { outbox } = visit;
 	/** @type {Draft} */
-	let draft = { text: "", bases: [""], series: "", mergedMs: 0, typedMs: 0, edited: false };
+	let draft = { key: "", text: "", bases: [""], series: "", mergedMs: 0, typedMs: 0, edited: false };
 	/** @type {HTMLElement | undefined} */
 	let textarea;
 
