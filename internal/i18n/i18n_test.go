@@ -140,6 +140,19 @@ func TestRetiredWords(t *testing.T) {
 	}
 }
 
+// The log is pseudonymous, and outlasts both erasure and the finish.
+func TestNoPromiseOfAnonymity(t *testing.T) {
+	promise := regexp.MustCompile(`(?i)anonym|an[óô]nim|匿名|익명|مجهول|all personal data|everyone’s details`)
+	aboutTheLog := regexp.MustCompile(`^../(companion|keepsake|mail|invitation|board/results|board/overview)/`)
+	for _, lang := range Languages() {
+		eachText(lang, read(lang), func(path, text string) {
+			if aboutTheLog.MatchString(path) && promise.MatchString(text) {
+				t.Errorf("%s: %q promises too much: say what remains", path, text)
+			}
+		})
+	}
+}
+
 type object = map[string]any
 
 func TestProblems(t *testing.T) {

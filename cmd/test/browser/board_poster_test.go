@@ -72,6 +72,8 @@ func TestBoardPoster(t *testing.T) {
 	t.Log("Two people open the poster, and the first to press Join gets the last place")
 	ana, ben := openLink(e.browser, t, link), openLink(e.browser, t, link)
 	ben.sees("poster.once")
+	ben.sees("deskFinds")
+	ben.saysLittle("A poster's Welcome", 55)
 	ben.picture("poster-join")
 	ana.press("redeem.CODE_KIND_JOIN.action")
 	ana.write("Name", "Ana")

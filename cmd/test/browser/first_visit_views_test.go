@@ -13,9 +13,8 @@ import (
 )
 
 // saysLittle counts the visible words of an English page at 390 x 844.
-func (v guest) saysLittle(screen string) {
+func (v guest) saysLittle(screen string, maxWords int) {
 	v.Helper()
-	const maxWords = 45
 	if err := chromedp.Do(v.ctx, chromedp.EmulateViewport(390, 844)); err != nil {
 		v.Fatal(err)
 	}
@@ -49,11 +48,11 @@ func TestCompanionFirstVisitWithoutViews(t *testing.T) {
 		gateway.ServeHTTP(w, r)
 	})
 	v.sees("redeem.CODE_KIND_JOIN.action")
-	v.saysLittle("Welcome")
+	v.saysLittle("Welcome", 55)
 	close(pressable)
 	v.press("redeem.CODE_KIND_JOIN.action")
 	v.sees("introduce")
-	v.saysLittle("Introduce yourself")
+	v.saysLittle("Introduce yourself", 45)
 	v.until(`document.querySelectorAll(".introduction .box").length === 1 && document.querySelector(".introduction .box ~ .act")`)
 	v.press("shareAndContinue")
 	v.atHome()

@@ -52,6 +52,7 @@ export const welcome = (notice, offer) => new Promise(resolve => {
 		offer ? scannedNotice(offer) : paragraph(about),
 		installed && emailLinkButton(resolve, { isMain: true }),
 		pinForm(resolve),
+		BluetoothPin.offered && h("small", {}, words.deskFinds), // a hardware pin joins from this screen
 		!installed && emailLinkButton(resolve),
 		installed ? explained(words.keep.needCode, words.keep.appCode) : explained(words.joinedBefore, words.joinedBeforeHelp),
 		views.value?.earlierContacts(),
@@ -219,6 +220,7 @@ function decide(code, { kind, own, invited, invitedName, movable, poster, emaile
 	// An invitation can only start an account.
 	if (account?.lost && kind === "CODE_KIND_JOIN" && !invited) return offerReplacement(code, account.app);
 	const text = emailed ? words.mail.redeem : words.redeem[/** @type {"CODE_KIND_JOIN"} */ (kind)] ?? words.redeem.CODE_KIND_JOIN;
+	const joins = text === words.redeem.CODE_KIND_JOIN;
 	const title = poster ? words.poster.title : text.title;
 	const validity = movable ? words.worksAnHour : words.worksOnce;
 	return new Promise(resolve => {
@@ -239,7 +241,7 @@ function decide(code, { kind, own, invited, invitedName, movable, poster, emaile
 			heading(invitedName ? withNode(words.hello({ name: slot }), h("bdi", {}, invitedName)) : title),
 			inAppWarning(linkWithOffer(code, scanned)),
 			paragraph(text.about),
-			invited && h("small", {}, words.deskFinds),
+			joins && h("small", {}, words.deskFinds),
 			actionButton(text.action, { className: "act", run: redeem }),
 			kind === "CODE_KIND_DESK" && BluetoothPin.offered && actionButton(words.bluetooth, { run: useHardware }),
 			account && button(words.no, { run: stay }),
@@ -247,6 +249,8 @@ function decide(code, { kind, own, invited, invitedName, movable, poster, emaile
 			explained(words.goodToKnow,
 				poster ? words.poster.goBack : validity,
 				invitedName && words.notYou,
+				joins && words.recordKeeps,
+				joins && words.staffReads,
 				invited && words.deskFindsBy,
 				!isInstalled() && words.usualBrowser),
 			languageChoice({}),

@@ -44,7 +44,8 @@ export function rights({ actions, app }) {
 	}
 
 	async function erase() {
-		if (!await confirmDanger({ title: words.eraseAsk, lines: words.eraseMeans, confirm: words.eraseNow, cancel: words.no })) return;
+		const lines = [...words.eraseMeans, words.recordKeeps];
+		if (!await confirmDanger({ title: words.eraseAsk, lines, confirm: words.eraseNow, cancel: words.no })) return;
 		const { wearer = "" } = app;
 		await actions.eraseMe();
 		await deleteKeepsakesOf(wearer);
@@ -116,7 +117,7 @@ const peoplePage = visit => subpage(visit, {
 const dataPage = visit => subpage(visit, {
 	name: "data",
 	title: words.data,
-	draw: () => [rights(visit), visit.store.state.account?.attendee && h("p", {}, words.deskFinds)],
+	draw: () => [rights(visit), [words.deskFinds, words.recordKeeps, words.staffReads].map(text => h("p", {}, text))],
 });
 
 /** @param {Visit} visit @param {Act} act */

@@ -46,7 +46,7 @@ func FromRefusal(err error) error {
 
 // ErrFinished is the response to [vault.ErrFinished].
 var ErrFinished = serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_CLOSED,
-	"the event is finished, so it no longer stores personal data: start a new event")
+	"the event is finished, so it no longer stores names, cards or notes: start a new event")
 
 // FromVault converts an error from a vault operation. It returns unknown errors unchanged.
 func FromVault(err error) error {
@@ -99,7 +99,7 @@ func FromLogRead(ctx context.Context, err error) error {
 // FromOtherWearer converts the error of a write that concerns another wearer than the caller.
 func FromOtherWearer(err error) error {
 	if errors.Is(err, vault.ErrEnded) {
-		return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_RETIRED_PIN, "wearer: erased, or the event's personal data was destroyed")
+		return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_RETIRED_PIN, "wearer: erased, or the event is finished")
 	}
 	return FromVault(err)
 }
