@@ -140,8 +140,8 @@ const visibleAlpha = 16
 
 // inspect returns the bounds of the visible pixels, and a backdrop for them: white, unless much of the outline would vanish on white.
 func inspect(img *image.RGBA) (content image.Rectangle, backdrop color.Color) {
-	const paleLevel = 220
-	var outline, pale int
+	const paleLevel, lightLevel, darkLevel = 220, 190, 60
+	var outline, pale, area, light, dark int
 	solid := func(x, y int) bool { return img.RGBAAt(x, y).A >= 128 }
 	for y := range img.Rect.Dy() {
 		for x := range img.Rect.Dx() {
@@ -149,15 +149,28 @@ func inspect(img *image.RGBA) (content image.Rectangle, backdrop color.Color) {
 			if pixel.A >= visibleAlpha {
 				content = content.Union(image.Rect(x, y, x+1, y+1))
 			}
-			if solid(x, y) && (!solid(x-1, y) || !solid(x+1, y) || !solid(x, y-1) || !solid(x, y+1)) {
+			if !solid(x, y) {
+				continue
+			}
+			area++
+			grey := (3*int(pixel.R) + 6*int(pixel.G) + int(pixel.B)) / 10 * 255 / int(pixel.A)
+			if grey >= lightLevel {
+				light++
+			} else if grey <= darkLevel {
+				dark++
+			}
+			if !solid(x-1, y) || !solid(x+1, y) || !solid(x, y-1) || !solid(x, y+1) {
 				outline++
-				if grey := (3*int(pixel.R) + 6*int(pixel.G) + int(pixel.B)) / 10; grey*255 >= paleLevel*int(pixel.A) {
+				if grey >= paleLevel {
 					pale++
 				}
 			}
 		}
 	}
-	if 3*pale > outline {
+	switch paleOutline := 3*pale > outline; {
+	case paleOutline && 3*dark > area: // both white and black show on this grey
+		return content, color.Gray{Y: 0x90}
+	case paleOutline, 10*light > 9*area && dark == 0:
 		return content, color.RGBA{R: darkSurface[0], G: darkSurface[1], B: darkSurface[2], A: 0xff}
 	}
 	return content, color.White

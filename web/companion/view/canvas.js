@@ -125,6 +125,9 @@ export function drawEvent(pen, { name, logoHasName }, logo, x, y, style) {
 	pen.save();
 	pen.beginPath();
 	pen.roundRect(left, y - h / 2, w, h, Math.min(w, h) / 5);
+	pen.strokeStyle = white; // the rim sets a dark logo off from a dark picture
+	pen.lineWidth = style.size / 8;
+	pen.stroke();
 	pen.clip();
 	pen.drawImage(logo, left, y - h / 2, w, h);
 	pen.restore();
