@@ -26,7 +26,7 @@ const (
 
 var errFormat = errors.New("not a PNG, JPEG, WebP or GIF image: export it as a PNG, at least 512 pixels wide")
 
-// decode returns the upright pixels of an image file, at most workingSize pixels wide and high. It detects the format from the content.
+// decode returns the upright sRGB pixels of an image file, at most workingSize pixels wide and high. It detects the format from the content.
 func decode(ctx context.Context, data []byte) (img *image.RGBA, err error) {
 	defer func() {
 		if r := recover(); r != nil { // A decoder's bug must not stop the gateway.
@@ -68,6 +68,9 @@ func decode(ctx context.Context, data []byte) (img *image.RGBA, err error) {
 	}
 	img = image.NewRGBA(image.Rectangle{Max: shrunk(full.Bounds().Size(), workingSize)})
 	draw.ApproxBiLinear.Scale(img, img.Rect, full, full.Bounds(), draw.Src, nil)
+	if profile := parseProfile(embeddedProfile(data, format)); profile != nil {
+		profile.toSRGB(img)
+	}
 	return jpegOrientation(data).apply(img), nil
 }
 

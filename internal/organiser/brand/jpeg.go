@@ -16,6 +16,7 @@ const (
 	jpegEnd          = 0xd9
 	jpegScan         = 0xda
 	jpegExif         = 0xe1
+	jpegICC          = 0xe2
 )
 
 // The decoder passes over the whole image for each scan, however short the scan is. libjpeg writes 10 scans for a progressive photo, and
