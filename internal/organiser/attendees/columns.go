@@ -30,7 +30,7 @@ const (
 	cancelled Field = "cancelled"
 	addOn     Field = "add-on"
 	quantity  Field = "quantity"
-	validity  Field = "validity"      // may be a status, so it gives warnings but skips no row
+	validity  Field = "validity"      // may be a status, so it warns, and skips a row only for a word such as "Cancelled"
 	refund    Field = "refund"        // an amount, which may be a part of the price, so it skips no row either
 	particle  Field = "name-particle" // goes between the first and the last name
 	booking   Field = "booking"       // an order reference that is shown, but is no part of the identity
@@ -69,6 +69,7 @@ type Column struct {
 	owner    owner
 	spare    bool // the buyer's detail, for a row that has nothing about the attendee
 	isStatus bool // its header has the word "status"
+	affirms  bool // its header is a status of people who are coming, such as "Valid" or "Paid"
 	hidden   bool // its values are barcodes
 	exported bool // it is a column of guests.csv
 }

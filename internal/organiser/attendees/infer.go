@@ -236,6 +236,10 @@ func (in *inference) others() {
 			}
 		}
 	}
+	// "Paid" and "Checked in" say who is coming only if someone has written a cancellation there.
+	for _, p := range in.survey.where(func(p *profile) bool { return p.field == "" && p.affirms() && slices.ContainsFunc(p.values, cancels) }) {
+		in.use(p, validity, unspecified)
+	}
 	for _, p := range in.survey.where((*profile).hasRefunds) {
 		in.use(p, refund, unspecified)
 	}

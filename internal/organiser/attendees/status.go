@@ -64,7 +64,8 @@ var (
 		`annul|rembourse(e|s|es)?$|refus|decline|expire|desiste|neparticipepas|listedattente|` +
 		`cancelad|anulad|reembolsad|rechazad|estornad|listadeespera|rimborsat|geannuleerd|afgemeld|wachtlijst|anulowan|` +
 		`(参加|申込|申し込み|注文)?` + headerKey("キャンセル") + `|取消|取り消|返金済|払い戻し済|辞退|欠席|不参加|参加しない|参加しません|補欠|落選|期限切れ|已取消|已退款|` + headerKey("불참") + `|` +
-		`(cancel|cancellation|refund|storno|absage|no|nein|non|false|いいえ)$)`)
+		`(notvalid|ungultig|ongeldig|無効|无效|` + headerKey("취소") + `|` + headerKey("취소됨") + `|ملغ(ى|ي|اة))$|` +
+		`(cancel|cancellation|refund|storno|absage|no|nein|non|false|falsch|faux|いいえ)$)`)
 	comingStatus = regexp.MustCompile(`^(order|ticket|fully|wc|registration|booking|payment|commande|billet)?(` +
 		`paid|unpaid|free|comp|complimentary|completed?|confirmed|registered|attending|attended|going|coming|accepted|approved|active|valid|ok|` +
 		`issued|assigned|unassigned|booked|reserved|placed|purchased|sold|success(ful)?|succeeded|processing|pending(payment)?|awaitingpayment|` +
@@ -93,6 +94,12 @@ func statusMeaning(key string) verdict {
 	return unclear
 }
 
+// cancels reports whether a value says more than "no". "Transferred" does not, because it may be about the payment.
+func cancels(value string) bool {
+	key := statusKey(value)
+	return notComingStatus.MatchString(key) && !negative.MatchString(key) && !strings.HasPrefix(key, "transferred")
+}
+
 // isAbsence reports whether a header is itself a status of people who are not coming, such as "Withdrawn". "Ticket no." is a number.
 func isAbsence(header string) bool {
 	key := strings.TrimPrefix(headerKey(header), "is")
@@ -113,7 +120,7 @@ func judge(c Column, value string) verdict {
 		}
 		return notComing
 	case validity:
-		if c.isStatus && moneyBack.MatchString(key) {
+		if c.isStatus && moneyBack.MatchString(key) || c.affirms && cancels(value) {
 			return notComing
 		}
 		// "Confirmed: no" may only mean "not yet".

@@ -127,7 +127,11 @@ func isOneWord(value string) bool {
 }
 
 func (p *profile) column(field Field, o owner) Column {
-	return Column{Field: field, Header: p.header, Number: p.number, owner: o, isStatus: p.topics.any(aboutStatus)}
+	return Column{Field: field, Header: p.header, Number: p.number, owner: o, isStatus: p.topics.any(aboutStatus), affirms: p.affirms()}
+}
+
+func (p *profile) affirms() bool {
+	return p.topics.any(aboutValidity) && p.topics.only(aboutValidity|aboutOwner) || comingStatus.MatchString(strings.TrimPrefix(headerKey(p.header), "is"))
 }
 
 // as returns the choice that reads a field from the column.

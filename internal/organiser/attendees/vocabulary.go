@@ -73,8 +73,9 @@ var vocabulary = indexWords(map[topics]string{
 		"parteciperai aanwezig udział deltar 参加 出席 참석",
 	aboutCancelling: "cancelled canceled cancellation cancel void voided deleted storniert storno stornierung annulé annulation supprimé キャンセル 取消 " +
 		"abgesagt abgemeldet geannuleerd afgemeld cancelado cancelada anulado anulada annullato annullata anulowano anulowany",
-	aboutRefund:   "refunded refund erstattet remboursé 返金",
-	aboutValidity: "valid active approved confirmed accepted gültig bestätigt valide confirmé",
+	aboutRefund: "refunded refund erstattet remboursé 返金",
+	aboutValidity: "valid active approved confirmed accepted gültig bestätigt valide confirmé aktiv actif válido válida activo ativo confirmado " +
+		"geldig 有効 有效 유효 صالح",
 	aboutDate:     "date time datum 日 日時",
 	aboutNumber:   "id no nr number ref reference référence nummer numéro 番号",
 	aboutQuantity: "qty quantity tickets seats places billets",
