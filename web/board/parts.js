@@ -10,9 +10,6 @@ export const find = (/** @type {string} */ selector) => /** @type {HTMLElement} 
 
 export const count = (/** @type {number | string} */ n) => Number(n).toLocaleString(locale);
 
-/** The label of the staff member with this operator name, or else the name. @param {import("./store.js").Store} store @param {string} name */
-export const staffLabel = (store, name) => store.get("StaffService/ListStaff")?.members.find(member => member.name === name)?.label || name;
-
 /** Whether a link works only on this computer. @param {string} link */
 export const isLocal = link => /(^|\.)localhost$|^127(\.\d+){3}$|^\[::1\]$/.test(new URL(link).hostname);
 

@@ -1,7 +1,6 @@
 /** The names by which the staff know attendees and each other. */
 
 import words from "../../words/board/main.js";
-import { staffLabel } from "../parts.js";
 
 /** @typedef {Record<string, import("../../lib/messages.js").WearerNames>} Names by wearer id */
 
@@ -43,6 +42,8 @@ const generatedName = /^(desk|organiser)(?=-[0-9a-f]{4,16}$)|^up$/;
  * @param {Pick<import("../router.js").Board, "store" | "operator">} board @param {string} name
  */
 export function operatorLabel({ store, operator }, name) {
-	const label = name === operator.name ? operator.label : staffLabel(store, name), kind = label.match(generatedName)?.[0];
+	const member = name === operator.name ? operator : store.get("StaffService/ListStaff")?.members.find(one => one.name === name);
+	const label = member?.label || name;
+	const kind = label.match(generatedName)?.[0];
 	return kind ? words.otherStaff[/** @type {keyof typeof words.otherStaff} */ (kind)] : label;
 }

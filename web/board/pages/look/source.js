@@ -4,7 +4,8 @@ import { button } from "../../../lib/ui/action.js";
 import { h } from "../../../lib/ui/draw.js";
 import words from "../../../words/board/look.js";
 import { fromNow } from "../../dates.js";
-import { announce, staffLabel, technical } from "../../parts.js";
+import { operatorLabel } from "../../desk/names.js";
+import { announce, technical } from "../../parts.js";
 import { branding, itemIn, save } from "./items.js";
 
 /** @param {import("../../router.js").Board} board @param {{ name: string, label: string, confirm?: () => Promise<boolean> }} options */
@@ -22,7 +23,7 @@ export function sourceLine(board, { name, label, confirm }) {
 	const now = store.now();
 	const when = fromNow(Math.min(Number(savedMs), now), now);
 	return h("div", { className: "source" },
-		h("span", {}, words.savedBy({ who: staffLabel(store, operator), when }), file && ` ${words.overrides}`),
+		h("span", {}, words.savedBy({ who: operatorLabel(board, operator), when }), file && ` ${words.overrides}`),
 		file && button(words.useFile, { ariaLabel: `${words.useFile}: ${label}`, subject: `${name} ${version}`, run: useFile }),
 		h("div", {}, file && technical(file)));
 }

@@ -9,8 +9,9 @@ import attendeeMailWords from "../../../words/board/attendee-mail.js";
 import consoleWords from "../../../words/board/console.js";
 import resultsWords from "../../../words/board/results.js";
 import { formatDay, formatTime } from "../../dates.js";
+import { operatorLabel } from "../../desk/names.js";
 import { field } from "../../field.js";
-import { actions, callout, card, more, progress, staffLabel } from "../../parts.js";
+import { actions, callout, card, more, progress } from "../../parts.js";
 import { focusCard } from "./focus.js";
 import { isJoinable, uploadsEnd } from "./stage.js";
 
@@ -80,11 +81,11 @@ async function finish({ api, store }) {
 	}
 }
 
-/** @param {Lifecycle} life @param {Board["store"]} store */
-function drawStage(life, store) {
+/** @param {Lifecycle} life @param {Board} board */
+function drawStage(life, board) {
 	const { stage, finishAdvisedMs, finishedMs, finishedBy, mayFinish, keyCopySurvives } = life;
 	if (stage === "STAGE_FINISHED") {
-		const finished = words.finished({ time: formatTime(finishedMs, "long"), by: staffLabel(store, finishedBy) });
+		const finished = words.finished({ time: formatTime(finishedMs, "long"), by: operatorLabel(board, finishedBy) });
 		return callout(keyCopySurvives ? "error" : "info", paragraphs([keyCopySurvives && words.keyCopy, finished, words.copies]));
 	}
 	if (stage === "STAGE_FINISH_INTERRUPTED") return callout("error", paragraphs([words.interrupted]));
@@ -111,7 +112,7 @@ export const finishCard = board => withAction(finishing => {
 	}
 
 	const content = [
-		h("div", { className: "stack", ariaLive: "polite" }, life && drawStage(life, store)),
+		h("div", { className: "stack", ariaLive: "polite" }, life && drawStage(life, board)),
 		progress(running ? `${words.steps[life.finishSteps] ?? ""} ${words.mayLeave}` : ""),
 		life?.mayFinish && !finished && !running && actions(button(words.action, { className: "danger", run: confirmAndFinish })),
 		more(words.more, h("div", { className: "stack" },
