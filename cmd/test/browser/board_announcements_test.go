@@ -38,7 +38,7 @@ func (v visitor) showsAnnouncement(text string) {
 
 func TestBoardAnnouncements(t *testing.T) {
 	t.Parallel()
-	const lunch, arabic = "Lunch is served in <b>hall B</b>.\nBring your badge!", "تبدأ الكلمة الختامية في القاعة B."
+	const lunch, arabic = "Lunch is served in <b>hall B</b>.\nMenu: www.example.org/menu!", "تبدأ الكلمة الختامية في القاعة B."
 	e := startInvitedEvent(t)
 	links := e.invite(gatewayv1.Attendee_builder{Name: "Ana", Email: "ana@example.org"}, gatewayv1.Attendee_builder{Name: "Ben", Email: "ben@example.org"})
 	o, ana := e.organiser("maya"), joinInvited(e.browser, t, links[0], "Ana")
@@ -88,6 +88,8 @@ func TestBoardAnnouncements(t *testing.T) {
 	o.click(labelled("Also show it"))
 	o.announces(lunch)
 	ana.showsAnnouncement(lunch)
+	const menuLink = `document.querySelector('.message a[href="https://www.example.org/menu"]')`
+	o.until(menuLink)
 	wall.showsAnnouncement("<b>hall B</b>")
 	if after := evaluate[string](ana.window, positions); after != before {
 		t.Errorf("the code and its buttons moved from %s to %s", before, after)
@@ -98,6 +100,7 @@ func TestBoardAnnouncements(t *testing.T) {
 			["#announcement aside", ".offer .qr"].map(selector => document.querySelector(selector).getBoundingClientRect()))`)
 		ana.capture(fmt.Sprint("announcement-", size[0]))
 	}
+	ana.until(`(link => (({ x, y, height }) => document.elementFromPoint(x + 5, y + height / 2))(link.getClientRects()[0]) === link)(` + menuLink + `)`)
 	ana.checkLayout("announcement")
 	ana.checkView("announcement")
 	ana.picture("announcement")
@@ -114,6 +117,7 @@ func TestBoardAnnouncements(t *testing.T) {
 	ana.openMe("announcements")
 	ana.wantTexts(".announcements .message", arabic, lunch)
 	ana.showsAnnouncement("")
+	ana.until(menuLink)
 	ana.picture("announcement-list")
 
 	t.Log("A withdrawal reaches the phones and the wall, and can be undone")

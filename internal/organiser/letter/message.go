@@ -50,8 +50,6 @@ var subjectLine = sync.OnceValue(func() *regexp.Regexp {
 })
 
 var (
-	// webAddress matches an address that does not end in punctuation.
-	webAddress = regexp.MustCompile(`https?://[^\s\pZ{}｛｝<>"、。（）「」]*[\pL\pN/=_#-]`)
 	// special matches a placeholder, a stray brace or a web address.
 	special = regexp.MustCompile(`[{｛]+([^{}｛｝]*)[}｝]+|[{}｛｝]|` + webAddress.String())
 	// foreignPlaceholder matches the placeholders of other mail merge programs.
@@ -128,7 +126,7 @@ func parseLine(raw string) (l line, err error) {
 		}
 		end = at[1]
 		switch found := raw[at[0]:end]; {
-		case strings.HasPrefix(found, "http"):
+		case !strings.ContainsAny(found, "{}｛｝"):
 			l = append(l, span{Text: found, IsURL: true})
 		case at[2] < 0:
 			return nil, mistake("unmatched_brace", found, "%.60q has an unmatched %s: %s", raw, found, placeholderHelp)

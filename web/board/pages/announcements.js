@@ -2,6 +2,7 @@
 
 import { button } from "../../lib/ui/action.js";
 import { focusIfLost, h, withProps } from "../../lib/ui/draw.js";
+import { withLinks } from "../../lib/ui/linked.js";
 import words from "../../words/board/announcements.js";
 import common from "../../words/board/console.js";
 import { formatTime } from "../dates.js";
@@ -14,7 +15,7 @@ import { readyMessage } from "./announcements/ready.js";
 const overview = "OverviewService/GetOverview";
 
 /** @param {string} text */
-const message = text => h("p", { className: "message", dir: "auto" }, text);
+const message = text => h("p", { className: "message", dir: "auto" }, withLinks(text));
 
 /** @param {import("../router.js").Board} board @returns {import("../router.js").Page} */
 export function page(board) {

@@ -2,6 +2,7 @@
 
 import { button } from "../../lib/ui/action.js";
 import { attach, h, redraw } from "../../lib/ui/draw.js";
+import { withLinks } from "../../lib/ui/linked.js";
 import words from "../../words/announcements.js";
 import common from "../../words/companion.js";
 import { announcementsOf, dismissAll, unread } from "../model/announcements.js";
@@ -15,8 +16,8 @@ const essentials = "main :is(.qr, .wear img, .connect > .act, .card > .act)";
 /** The card shows the time of an announcement that is older than this. */
 const recentMs = 15 * 60_000;
 
-/** @param {string} text */
-const message = text => h("span", { className: "message", dir: "auto" }, text);
+/** @param {string} text @param {boolean} [visible] the keyboard skips links that are not */
+const message = (text, visible = true) => h("span", { className: "message", dir: "auto" }, withLinks(text, { tabIndex: visible ? 0 : -1 }));
 
 /** @param {DOMRect} a @param {DOMRect} b */
 const overlap = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
@@ -24,8 +25,8 @@ const overlap = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bott
 /** @param {DOMRect} area */
 const coversEssential = area => Array.from(document.querySelectorAll(essentials)).some(one => overlap(one.getBoundingClientRect(), area));
 
-/** @param {Visit} visit @param {string} className */
-function drawCard({ app, store }, className) {
+/** @param {Visit} visit @param {boolean} small whether only its icon shows */
+function drawCard({ app, store }, small) {
 	const shown = unread(store);
 	const [newest, ...others] = shown;
 	if (!newest) return undefined;
@@ -37,10 +38,11 @@ function drawCard({ app, store }, className) {
 		find("main").focus({ preventScroll: true });
 	}
 
-	return h("aside", { key: newest.id, className, ariaLabel: words.title },
-		h("a", { href: "#me/announcements" },
+	return h("aside", { key: newest.id, className: small ? "panel small" : "panel", ariaLabel: words.title },
+		h("div", {},
+			h("a", { href: "#me/announcements", ariaLabel: words.title }),
 			h("strong", { className: "eyebrow" }, words.sender, h("small", {}, notes.map(note => note && ` · ${note}`))),
-			message(newest.text)),
+			message(newest.text, !small)),
 		button("×", { className: "close", ariaLabel: `${common.close}: ${words.title}`, subject: shown.map(({ id }) => id).join(), run }));
 }
 
@@ -71,7 +73,7 @@ export function announcementCard(visit) {
 		redraw();
 	}
 
-	const draw = () => h("div", { id: "announcement", role: "status", ondraw }, drawCard(visit, small ? "panel small" : "panel"));
+	const draw = () => h("div", { id: "announcement", role: "status", ondraw }, drawCard(visit, small));
 	attach(draw, { signal, before: find("#met") });
 	addEventListener("scroll", makeRoom, { signal, passive: true });
 	addEventListener("resize", measureAgain, { signal });
