@@ -196,7 +196,7 @@ func (c *Client) connectFailure(err error, m *Message) (failure *Failure) {
 	case c.Server.mayBeBlocked(err):
 		return c.fail(Fatal, blockedPort, describe(err), m)
 	case c.Reached && transient(err):
-		return c.fail(Unavailable, unavailable, describe(err), m)
+		return c.fail(Unavailable, unreachable, describe(err), m)
 	case unverified:
 		return c.fail(Fatal, untrusted, describe(err), m)
 	case notTLS:

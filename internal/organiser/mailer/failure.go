@@ -43,6 +43,12 @@ func (f *Failure) IsTransient() bool {
 	return f.Kind == Unavailable || f.Kind == Deferred || f.Kind == Unconfirmed
 }
 
+// mayBeConnectionLimit reports whether a new connection may succeed. Servers close idle connections, and limit the messages on each.
+// Some then stay connected, with a reply that reads like the sender's rate limit.
+func (f *Failure) mayBeConnectionLimit() bool {
+	return f.Kind == Unavailable || f.cause.code == overQuota.code
+}
+
 // Notice returns the failure with its code, and the settings that may resolve it.
 func (f *Failure) Notice() notice.Notice {
 	return notice.Notice{Code: cmp.Or(f.cause.code, "mail_failed"), Text: f.Text, Fixes: slices.Clone(f.cause.fixes)}

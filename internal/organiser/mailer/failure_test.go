@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"unicode"
 	"unicode/utf8"
 
@@ -215,6 +216,22 @@ func TestBlockedPort(t *testing.T) {
 		if got.Kind != mailer.Fatal || strings.Contains(got.Text, "Use port 2525") != c.blocked || strings.Contains(got.Text, "smtps://") == c.blocked {
 			t.Errorf("port %d: got kind %d: %v", c.port, got.Kind, got)
 		}
+	}
+}
+
+// TestSilentPort checks that the advice is the same if the port has replied before. Only then is the message retried.
+func TestSilentPort(t *testing.T) {
+	for _, reached := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			conn, _ := net.Pipe()
+			client := &mailer.Client{
+				Server: mailer.Server{Host: "localhost", Port: 25}, Reached: reached, Dial: func(context.Context) (net.Conn, error) { return conn, nil },
+			}
+			got := client.Send(t.Context(), messageTo("ana@example.org"))
+			if got.Notice().Code != "mail_connection" || !strings.Contains(got.Text, "check the host and the port") || got.IsTransient() != reached {
+				t.Errorf("reached %v: got kind %d: %v", reached, got.Kind, got)
+			}
+		})
 	}
 }
 

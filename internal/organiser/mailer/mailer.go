@@ -44,7 +44,7 @@ func (c *Client) Send(ctx context.Context, m *Message) *Failure {
 	}
 	reused := c.session != nil
 	failure := c.attempt(ctx, m, data)
-	if failure != nil && failure.Kind == Unavailable && reused && c.session == nil { // servers close idle and much-used connections
+	if failure != nil && reused && failure.mayBeConnectionLimit() {
 		failure = c.attempt(ctx, m, data)
 	}
 	return failure
@@ -77,7 +77,11 @@ func (c *Client) attempt(ctx context.Context, m *Message, data []byte) *Failure 
 	if _, replied := replyIn(err); complete && !replied {
 		return c.fail(Unconfirmed, unconfirmed, describe(err), m)
 	}
-	return c.failureAt(at, err, m)
+	failure := c.failureAt(at, err, m)
+	if failure.mayBeConnectionLimit() {
+		c.Close()
+	}
+	return failure
 }
 
 // Check returns nil if the server accepts a new login, and the sender and the recipient of a message. It sends no content.

@@ -159,6 +159,23 @@ func TestReconnectsAtOnce(t *testing.T) {
 	}
 }
 
+func TestEncodedWordsStayText(t *testing.T) {
+	const word = "=?utf-8?q?x=0D=0Ay?="
+	for _, text := range []string{word, `Ana, "` + word, strings.Repeat("山 "+word, 9)} {
+		m := messageTo("ana@example.org")
+		m.Subject, m.From.Name, m.To.Name, m.ReplyTo = text, text, text, m.From
+		data, err := m.Encode()
+		if err != nil {
+			t.Fatal(err)
+		}
+		got, err := smtptest.Parse(data)
+		if err != nil || got.Subject != text || *got.From != *m.From || *got.To != *m.To ||
+			got.Header.Get("Reply-To") != got.Header.Get("From") || strings.Contains(string(data), word) {
+			t.Errorf("got the subject %q and %v from\n%s", got.Subject, err, data)
+		}
+	}
+}
+
 func TestParseServer(t *testing.T) {
 	for text, want := range map[string]mailer.Server{
 		" SMTP.example.org ":        {Host: "smtp.example.org", Port: 587},
@@ -180,10 +197,12 @@ func TestParseAddress(t *testing.T) {
 	for text, want := range map[string]mail.Address{
 		" team@Example.org ":                   {Address: "team@example.org"},
 		"Days, Inc. <o'neill+a@example.org>":   {Name: "Days, Inc.", Address: "o'neill+a@example.org"},
+		"\u202eAna <ana@example.org>":          {Name: "Ana", Address: "ana@example.org"},
 		`"Zoë" <zoe@bücher.example>`:           {Name: "Zoë", Address: "zoe@xn--bcher-kva.example"},
 		"A\r\nBcc: b <old..style.@example.jp>": {Name: "A Bcc: b", Address: "old..style.@example.jp"},
 
 		"team": {}, "team@": {}, "@example.org": {}, "a@example..org": {}, "a@example.org, b@example.org": {}, "a b@example.org": {},
+		"=?utf-8?q?ben?=@example.org": {},
 	} {
 		if got, err := mailer.ParseAddress(text); (err == nil) != (want.Address != "") || err == nil && *got != want {
 			t.Errorf("%q: got %v, %v", text, got, err)
@@ -198,7 +217,7 @@ func FuzzHeaders(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		to, err := mailer.ParseAddress(text)
-		if err != nil || strings.Contains(text, "=?") || strings.ToValidUTF8(text, "") != text { // mail programs decode "=?" differently
+		if err != nil || strings.ToValidUTF8(text, "") != text {
 			return
 		}
 		m := messageTo("")

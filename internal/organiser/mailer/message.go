@@ -11,6 +11,8 @@ import (
 
 	gomail "github.com/wneessen/go-mail"
 	"golang.org/x/net/idna"
+
+	"pinfold/internal/social/card"
 )
 
 // Content is what an email says.
@@ -66,21 +68,22 @@ func NewAddress(name, address string) (*mail.Address, error) {
 	unsafe := func(r rune) bool {
 		return !unicode.IsGraphic(r) || unicode.IsSpace(r) || strings.ContainsRune(`<>()[],;:"\`, r)
 	}
-	if err != nil || local == "" || strings.ContainsFunc(local+domain, unsafe) || strings.Contains("."+domain+".", "..") {
+	if err != nil || local == "" || strings.ContainsFunc(local+domain, unsafe) || strings.Contains("."+domain+".", "..") ||
+		strings.Contains(local, wordStart) { // a server that decodes it would deliver to another address
 		return nil, errAddress
 	}
 	// net/mail does not escape a backslash in a name that it encodes.
-	words := strings.FieldsFunc(name, func(r rune) bool { return r == ' ' || r == '\\' || unicode.IsControl(r) })
+	words := strings.FieldsFunc(name, func(r rune) bool { return r == ' ' || r == '\\' || unicode.IsControl(r) || card.IsUnsafe(r) })
 	return &mail.Address{Name: strings.Join(words, " "), Address: local + "@" + domain}, nil
 }
 
 // Encode returns the message in MIME format, as in an .eml file.
 func (m *Message) Encode() ([]byte, error) {
 	msg := gomail.NewMsg(gomail.WithNoDefaultUserAgent())
-	msg.FromMailAddress(m.From)
-	msg.ToMailAddress(m.To)
-	msg.ReplyToMailAddress(m.ReplyTo)
-	msg.Subject(m.Subject)
+	setAddress(msg, gomail.HeaderFrom, m.From)
+	setAddress(msg, gomail.HeaderTo, m.To)
+	setAddress(msg, gomail.HeaderReplyTo, m.ReplyTo)
+	setSubject(msg, m.Subject)
 	msg.SetMessageIDWithValue(m.ID + "@" + Domain(m.From))
 	msg.SetGenHeader("Auto-Submitted", "auto-generated") // an automatic reply could quote the private link
 	if m.Unsubscribe != "" {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"regexp"
 	"strings"
 	"unicode"
@@ -41,6 +42,9 @@ func describe(err error) string {
 	}
 	if errors.Is(err, io.EOF) {
 		return "the server closed the connection"
+	}
+	if errors.Is(err, net.ErrClosed) { // connect closes the connection when its context ends
+		return "the server did not reply in time"
 	}
 	return err.Error()
 }

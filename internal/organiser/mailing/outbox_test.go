@@ -253,3 +253,27 @@ func TestLostReplyIsRetriedOnce(t *testing.T) {
 		}
 	})
 }
+
+func TestLimitPerConnection(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		smtp := smtptest.Start(t, smtptest.Options{InMemory: true, PerConnection: 100})
+		p := &provider{smtp, t, mailing.Settings{Server: mailer.Server{Host: "localhost", Port: 25, Loopback: true}, Rate: 6000}}
+		o := p.newOutbox()
+		if err := p.mailGuests(o, 200); err != nil {
+			t.Fatal(err)
+		}
+		if took, err := p.send(o, mailing.SignIn, "ana"); err != nil || took > time.Second/2 {
+			t.Errorf("a sign-in link on a full connection: got %v after %v", err, took)
+		}
+		if n, c := len(p.received()), p.Connections(); n != 201 || c.Total != 3 || c.Peak != 1 {
+			t.Errorf("got %d messages and %+v", n, c)
+		}
+
+		// The same reply on every connection is a rate limit, which needs a backoff.
+		p.Follow(smtptest.PerMinute(1, smtptest.Mail, smtptest.Reply(452, "4.5.3 Too many messages sent")))
+		err := p.mailGuests(o, 2)
+		if n, c := len(p.received()), p.Connections(); err != nil || n != 2 || c.Total > 15 {
+			t.Errorf("got %v, %d messages and %+v", err, n, c)
+		}
+	})
+}

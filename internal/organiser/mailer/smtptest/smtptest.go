@@ -66,6 +66,8 @@ type Options struct {
 	GreetingReply, LoginReply error
 	// Connections, if not zero, limits the concurrent connections. Further ones are greeted with 421.
 	Connections int
+	// PerConnection, if not zero, limits the messages on a connection. It then stays open, and MAIL gets 452, as from OpenSMTPD.
+	PerConnection int
 	// Latency, if not nil, returns how long the server takes over a recipient's message.
 	Latency func(to string) time.Duration
 	// InMemory makes the server reachable only through [Server.Dial], so that it works in virtual time.
@@ -162,6 +164,7 @@ type session struct {
 	conn     *smtp.Conn
 	loggedIn bool
 	to       string
+	messages int
 }
 
 func (s *session) consult(step Step, address string) error {
@@ -194,6 +197,10 @@ func (s *session) Auth(string) (sasl.Server, error) {
 func (s *session) Mail(from string, _ *smtp.MailOptions) error {
 	if s.server.options.User != "" && !s.loggedIn {
 		return Reply(530, "5.7.0 Authentication required")
+	}
+	s.messages++
+	if limit := s.server.options.PerConnection; limit > 0 && s.messages > limit {
+		return Reply(452, "4.5.3 Too many recipients: Too many messages sent")
 	}
 	return s.consult(Mail, from)
 }
