@@ -4,6 +4,7 @@ package attendees
 
 import (
 	"pinfold/internal/organiser/notice"
+	"pinfold/internal/social/card"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -32,9 +33,12 @@ func (d Details) Replace(was, now Details) Details {
 	}
 }
 
-// DetailsOf converts the gateway's form of the details.
+// DetailsOf converts the gateway's form of the details. It removes control characters, which a caller or an earlier release may have left.
 func DetailsOf(a *gatewayv1.Attendee) Details {
-	return Details{Name: a.GetName(), Organisation: a.GetOrganisation(), Email: a.GetEmail(), Ticket: a.GetTicket()}
+	return Details{
+		Name: card.WithoutControls(a.GetName()), Organisation: card.WithoutControls(a.GetOrganisation()),
+		Email: card.WithoutControls(a.GetEmail()), Ticket: card.WithoutControls(a.GetTicket()),
+	}
 }
 
 // Proto returns the gateway's form of the details, or nil if there are none.

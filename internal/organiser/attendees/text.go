@@ -13,17 +13,7 @@ import (
 )
 
 // clean returns a cell as one line in normal form C, without control characters or the debris of pasted text.
-func clean(text string) string {
-	if strings.ContainsFunc(text, func(r rune) bool { return r < ' ' || r > '~' }) {
-		text = card.TidyText(strings.Map(func(r rune) rune {
-			if unicode.IsControl(r) && !unicode.IsSpace(r) || unicode.Is(unicode.Bidi_Control, r) {
-				return -1
-			}
-			return r
-		}, text))
-	}
-	return strings.Join(strings.Fields(text), " ")
-}
+func clean(text string) string { return card.TidyName(text) }
 
 // pageLink matches the address after a value in Notion's "Acme (https://…)" and "Acme (Acme%20id.md)", and Markdown's "[Acme](https://…)".
 var pageLink = regexp.MustCompile(`\[([^\[\]]+)\]\(https?://[^\s()]+\)|(\S) \((?:https?://[^\s()]+|[^\s()]*%20[^\s()]*\.(?:md|csv|html))\)`)

@@ -8,13 +8,11 @@ import (
 	"io"
 	"slices"
 	"strconv"
-	"strings"
 	"unicode/utf8"
-
-	"golang.org/x/text/unicode/norm"
 
 	"pinfold/internal/organiser/attendees"
 	"pinfold/internal/organiser/notice"
+	"pinfold/internal/social/card"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -45,11 +43,9 @@ func parseSavedTeams(data []byte) ([]Team, error) {
 	var teams []Team
 	owners, ids := map[string]int{}, map[string]bool{} // owners has the index of the team with each key
 	for i, u := range uploaded {
-		team := Team{ID: u.ID, Name: cleanName(u.Name)}
+		team := Team{ID: u.ID, Name: card.TidyName(u.Name)}
 		for _, text := range u.Aliases {
-			for _, alias := range splitAliases(text) {
-				team.Aliases = append(team.Aliases, cleanName(alias))
-			}
+			team.Aliases = append(team.Aliases, splitAliases(text)...)
 		}
 		teams = append(teams, team)
 		if err := checkSavedTeam(teams, owners); err != nil {
@@ -70,8 +66,6 @@ func parseSavedTeams(data []byte) ([]Team, error) {
 	}
 	return teams, nil
 }
-
-func cleanName(name string) string { return norm.NFC.String(strings.Join(strings.Fields(name), " ")) }
 
 // checkSavedTeam validates the last team, and adds the keys of its names to owners.
 func checkSavedTeam(teams []Team, owners map[string]int) error {

@@ -75,7 +75,7 @@ func TestRenamedTeamKeepsItsIDAndPicture(t *testing.T) {
 	}
 	f.write("teams/Acme.png", asPNG(plain(8, 8, red)))
 	store := f.withStore()
-	store.put(Teams, true, mustConvert(t, Teams, []byte(`[{"id": "acme", "name": " Globex  Inc", "aliases": ["GX; Globe X"]}]`), false))
+	store.put(Teams, true, mustConvert(t, Teams, []byte(`[{"id": "acme", "name": " Glo\u0000bex  \u202eInc", "aliases": ["G\u001bX; Globe X"]}]`), false))
 	e := f.load()
 	if len(e.Teams) != 1 || e.Teams[0].Picture == nil || e.TeamOf("globe-x") != "acme" || e.TeamOf("Acme") != "" || !e.Uses("team/acme") || e.Uses("team/globex") {
 		t.Fatalf("got the teams %.40v", e.Teams)

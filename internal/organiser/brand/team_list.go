@@ -12,6 +12,7 @@ import (
 	"pinfold/internal/input/table"
 	"pinfold/internal/organiser/attendees"
 	"pinfold/internal/organiser/notice"
+	"pinfold/internal/social/card"
 )
 
 // maxTeamRows includes the rows that are skipped.
@@ -143,7 +144,7 @@ func (l *teamList) parseRows(rows []table.Row) (teams []Team, err error) {
 
 func (l *teamList) teamIn(row table.Row) Team {
 	name := row.Cell(l.name)
-	team := Team{ID: teamKey(name), Name: cleanName(name)}
+	team := Team{ID: teamKey(name), Name: card.TidyName(name)}
 	for i := range row.Cells {
 		if l.fields[i] == aliasField {
 			team.Aliases = append(team.Aliases, splitAliases(row.Cell(i))...)
@@ -155,7 +156,7 @@ func (l *teamList) teamIn(row table.Row) Team {
 func splitAliases(text string) (aliases []string) {
 	for alias := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(";|\n、", r) }) {
 		if looseKey(alias) != "" { // "Northwind, Inc." without quotes has no alias
-			aliases = append(aliases, strings.TrimSpace(alias))
+			aliases = append(aliases, card.TidyName(alias))
 		}
 	}
 	return aliases

@@ -1,6 +1,10 @@
 package letter
 
-import "strings"
+import (
+	"strings"
+
+	"pinfold/internal/social/card"
+)
 
 // Parts is a message as a form shows it, with the subject apart from the text.
 type Parts struct{ Subject, Text string }
@@ -11,7 +15,7 @@ func (p Parts) Tidy() Parts {
 	if match := subjectLine().FindStringSubmatch(subject); match != nil {
 		subject = match[1]
 	}
-	return Parts{strings.TrimSpace(subject), strings.TrimSpace(strings.ReplaceAll(p.Text, "\r", ""))}
+	return Parts{strings.TrimSpace(subject), strings.TrimSpace(strings.ReplaceAll(card.WithoutUnsafe(p.Text), "\r", ""))}
 }
 
 // String returns tidy parts in the form that [ParseMessage] accepts.

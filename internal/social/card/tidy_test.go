@@ -44,6 +44,9 @@ func TestTidyKeepsHonestText(t *testing.T) {
 		if got := card.TidyText(text); got != text {
 			t.Errorf("%+q became %+q", text, got)
 		}
+		if got := card.TidyName("\x00\x1b\u202e" + text + "\u009b\u200f\n"); got != strings.Join(strings.Fields(text), " ") {
+			t.Errorf("the name %+q became %+q", text, got)
+		}
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"pinfold/internal/input/typed"
+	"pinfold/internal/social/card"
 )
 
 // fold lowers the case of an answer, narrows full-width characters, and removes accents, invisible characters and surrounding quotes.
@@ -38,7 +39,7 @@ const maxName = 64
 func parseName(s string) (string, error) {
 	name := norm.NFC.String(unquote(s))
 	switch {
-	case !utf8.ValidString(name) || strings.ContainsFunc(name, unicode.IsControl):
+	case !utf8.ValidString(name) || strings.ContainsFunc(name, card.IsUnsafe):
 		return "", fmt.Errorf("%.80q: want text in UTF-8, without control characters", name)
 	case name == "" || len(name) > maxName:
 		return "", fmt.Errorf("%.80q has %d bytes: want a name of 1 to %d (a Japanese character takes 3)", name, len(name), maxName)

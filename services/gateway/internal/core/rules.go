@@ -6,6 +6,7 @@ import (
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/kv"
+	"pinfold/internal/organiser/rulesfile"
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/storage/eventlog"
@@ -44,6 +45,9 @@ func (a *App) Adopt(ctx context.Context, req *gatewayv1.AdoptRulesRequest) (*gat
 		return err
 	}); err != nil {
 		return nil, rpcerr.FromRefusal(err)
+	}
+	if err := rulesfile.CheckNewNames(adopted, before); err != nil {
+		return nil, serve.Malformed("rules", err)
 	}
 	seq, _, err := a.Roster.Write(ctx, adoption.Facts)
 	if err != nil {

@@ -69,7 +69,7 @@ func parseComplaint(req *gatewayv1.FileComplaintRequest) (*gatewayv1.Complaint, 
 	if err != nil {
 		return nil, serve.Malformed("card", err)
 	}
-	return gatewayv1.Complaint_builder{Kind: req.GetKind(), Comment: card.TidyText(comment), Card: seen}.Build(), nil
+	return gatewayv1.Complaint_builder{Kind: req.GetKind(), Comment: card.TidyText(card.WithoutControls(comment)), Card: seen}.Build(), nil
 }
 
 // encode returns the content to store. A complaint that replaces another keeps its place in the queue. It also keeps the earlier

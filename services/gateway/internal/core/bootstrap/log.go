@@ -12,6 +12,7 @@ import (
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/rules"
+	"pinfold/internal/organiser/rulesfile"
 	"pinfold/internal/platform/retry"
 	"pinfold/internal/proof/notary"
 	"pinfold/internal/serve"
@@ -228,6 +229,9 @@ func genesis(ctx context.Context, c Options, log eventlog.Log) error {
 		head, err := log.Head(ctx)
 		if err != nil || head.Last > 0 {
 			return err
+		}
+		if err := rulesfile.CheckNewNames(inForce, fact.Rules{}); err != nil {
+			return fmt.Errorf("rules: %w", err)
 		}
 		_, err = commit.Append(ctx, log, eventlog.Batch{
 			Records: append([]fact.Record{{Fact: fact.RulesAdopted{Rules: inForce}}, {Fact: fact.TimePassed{Time: c.Now()}}}, editions...),

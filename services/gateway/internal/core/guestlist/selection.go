@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"unicode"
 
 	"pinfold/internal/serve"
+	"pinfold/internal/social/card"
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/gueststore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
@@ -24,11 +24,18 @@ const (
 	maxListName = 100 // bytes
 )
 
-// ParseListName returns a list's name without extra spaces.
-func ParseListName(field, text string) (string, error) {
+// ParseListName returns a list's name without extra spaces. The name is its key, so a stored list keeps any unsafe character.
+func (l *List) ParseListName(field, text string) (string, error) {
 	name := strings.Join(strings.Fields(text), " ")
-	if name == "" || len(name) > maxListName || strings.ContainsFunc(name, unicode.IsControl) {
+	if name == "" || len(name) > maxListName {
 		return "", BadField(field, "%.80q: want a name of 1 to %d bytes, such as Attendees", text, maxListName)
+	}
+	if strings.ContainsFunc(name, card.IsUnsafe) {
+		if stored, err := gueststore.List(l.Vault, name); err != nil {
+			return "", Error(err)
+		} else if stored == nil {
+			return "", BadField(field, "%.80q has a control character: type the name again", text)
+		}
 	}
 	return name, nil
 }

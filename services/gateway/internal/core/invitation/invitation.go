@@ -10,6 +10,7 @@ import (
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/kv"
+	"pinfold/internal/organiser/attendees"
 	"pinfold/internal/serve"
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/codestore"
@@ -48,7 +49,7 @@ func AttendeeOf(i invitationstore.Invitation) *gatewayv1.Attendee {
 	if len(i.Details) == 0 || proto.Unmarshal(i.Details, a) != nil {
 		return nil
 	}
-	return a
+	return attendees.DetailsOf(a).Proto()
 }
 
 // CheckGuestPins returns an error if the roster already has limit software pins (--guest-pins). Pins that invitations created

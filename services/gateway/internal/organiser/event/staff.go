@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
 	"google.golang.org/grpc/codes"
 
 	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
+	"pinfold/internal/social/card"
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/staffstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
@@ -77,9 +77,9 @@ func staffError(err error) error {
 	return err
 }
 
-// cleanLabel collapses white space and control characters.
+// cleanLabel tidies a label and checks its length.
 func cleanLabel(text string) (string, error) {
-	label := strings.Join(strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) }), " ")
+	label := card.TidyName(text)
 	if utf8.RuneCountInString(label) > maxLabel {
 		return "", badField("label", "Use at most 80 characters.")
 	}

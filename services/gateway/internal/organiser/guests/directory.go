@@ -24,7 +24,7 @@ func isOrganiser(ctx context.Context) bool { return gate.CallerOf(ctx).Operator.
 
 // FindList implements DirectoryService.
 func (h *Handler) FindList(ctx context.Context, req *gatewayv1.FindListRequest) (*gatewayv1.FindListResponse, error) {
-	name, err := guestlist.ParseListName("name", req.GetName())
+	name, err := h.ParseListName("name", req.GetName())
 	if err != nil {
 		return nil, err
 	}
@@ -42,7 +42,7 @@ func (h *Handler) SaveList(ctx context.Context, req *gatewayv1.SaveListRequest) 
 
 func (h *Handler) saveList(ctx context.Context, req *gatewayv1.SaveListRequest, byCommand bool) (*gatewayv1.SaveListResponse, error) {
 	const maxCreator, maxChoices = 32, 16 << 10
-	name, err := guestlist.ParseListName("list.name", req.GetList().GetName())
+	name, err := h.ParseListName("list.name", req.GetList().GetName())
 	if err != nil {
 		return nil, err
 	}

@@ -47,7 +47,7 @@ func (h *Handler) storeLinks(ctx context.Context, req *gatewayv1.StoreLinksReque
 	ids, err := parseDistinct(req.GetLinks())
 	list := req.GetList()
 	if err == nil && list != "" {
-		list, err = guestlist.ParseListName("list", list)
+		list, err = h.ParseListName("list", list)
 	}
 	if err == nil {
 		err = h.CatchUp(ctx)

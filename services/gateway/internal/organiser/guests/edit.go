@@ -12,6 +12,7 @@ import (
 	"pinfold/internal/organiser/attendees/match"
 	"pinfold/internal/organiser/mailer"
 	"pinfold/internal/serve"
+	"pinfold/internal/social/card"
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/gueststore"
 	"pinfold/internal/vault/invitationstore"
@@ -35,11 +36,12 @@ func checkLength(field, text string) error {
 	return nil
 }
 
-func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
-
 // parseDetails tidies details as people type them.
 func parseDetails(a *gatewayv1.Attendee) (d attendees.Details, encoded []byte, err error) {
-	d = attendees.Details{Name: oneLine(a.GetName()), Organisation: oneLine(a.GetOrganisation()), Email: oneLine(a.GetEmail()), Ticket: oneLine(a.GetTicket())}
+	d = attendees.Details{
+		Name: card.TidyName(a.GetName()), Organisation: card.TidyName(a.GetOrganisation()),
+		Email: card.TidyName(a.GetEmail()), Ticket: card.TidyName(a.GetTicket()),
+	}
 	if d.Email = strings.TrimPrefix(d.Email, "mailto:"); d.Email != "" {
 		address, err := mailer.ParseAddress(d.Email)
 		if err != nil {

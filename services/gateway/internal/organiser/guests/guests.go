@@ -112,7 +112,7 @@ func (h *Handler) ListGuestLists(ctx context.Context, _ *gatewayv1.ListGuestList
 
 // DeleteGuestList implements GuestService.
 func (h *Handler) DeleteGuestList(ctx context.Context, req *gatewayv1.DeleteGuestListRequest) (*gatewayv1.DeleteGuestListResponse, error) {
-	name, err := guestlist.ParseListName("name", req.GetName())
+	name, err := h.ParseListName("name", req.GetName())
 	if err == nil {
 		err = h.beginChange(ctx)
 	}

@@ -48,7 +48,7 @@ type importRequest struct {
 
 // ImportGuests implements GuestService.
 func (h *Handler) ImportGuests(stream grpc.ClientStreamingServer[gatewayv1.ImportGuestsRequest, gatewayv1.ImportGuestsResponse]) error {
-	req, err := receiveImport(stream)
+	req, err := h.receiveImport(stream)
 	if err != nil {
 		return err
 	}
@@ -82,7 +82,7 @@ func (h *Handler) takeTurn(ctx context.Context) (release func(), err error) {
 	}
 }
 
-func receiveImport(stream grpc.ClientStreamingServer[gatewayv1.ImportGuestsRequest, gatewayv1.ImportGuestsResponse]) (r importRequest, err error) {
+func (h *Handler) receiveImport(stream grpc.ClientStreamingServer[gatewayv1.ImportGuestsRequest, gatewayv1.ImportGuestsResponse]) (r importRequest, err error) {
 	for first := true; ; first = false {
 		m, err := stream.Recv()
 		if errors.Is(err, io.EOF) {
@@ -97,7 +97,7 @@ func receiveImport(stream grpc.ClientStreamingServer[gatewayv1.ImportGuestsReque
 			return r, tooLarge(maxFile>>20, "MiB")
 		}
 	}
-	if r.list, err = guestlist.ParseListName("options.list", r.GetList()); err != nil {
+	if r.list, err = h.ParseListName("options.list", r.GetList()); err != nil {
 		return r, err
 	}
 	switch {

@@ -7,6 +7,7 @@ import (
 
 	"pinfold/internal/organiser/attendees/match"
 	"pinfold/internal/serve"
+	"pinfold/internal/social/card"
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/gueststore"
 	"pinfold/internal/vault/invitationstore"
@@ -21,7 +22,7 @@ func (h *Handler) CorrectName(ctx context.Context, req *gatewayv1.CorrectNameReq
 	if err := id.UnmarshalText([]byte(req.GetId())); err != nil {
 		return nil, serve.Malformed("id", err)
 	}
-	name := oneLine(req.GetName())
+	name := card.TidyName(req.GetName())
 	if name == "" {
 		return nil, badDetail("name", "missing", "enter the name to print")
 	}

@@ -13,11 +13,10 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"golang.org/x/text/unicode/norm"
-
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/rules"
 	"pinfold/internal/input/typed"
+	"pinfold/internal/social/card"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -65,13 +64,13 @@ func (p *problems) name(row int, field, text, inForce string) string {
 	if text != "" && text == inForce {
 		return text
 	}
-	text = norm.NFC.String(strings.Join(strings.Fields(text), " "))
+	text = strings.Join(strings.Fields(card.TidyText(text)), " ")
 	switch {
 	case strings.TrimSpace(typed.Fold(text)) == "":
 		p.addAt(row, field, "missing", 0, 0)
 	case len(text) > rules.MaxName:
 		p.addAt(row, field, "too_long", 0, rules.MaxName)
-	case strings.ContainsFunc(text, func(r rune) bool { return r == utf8.RuneError || unicode.IsControl(r) }):
+	case strings.ContainsFunc(text, func(r rune) bool { return r == utf8.RuneError || card.IsUnsafe(r) }):
 		p.addAt(row, field, "bad_characters", 0, 0)
 	default:
 		return text

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 	"unicode/utf8"
 
@@ -140,7 +139,7 @@ func (d *draft) add(form *gatewayv1.Edition, e fact.Edition) *vaultv1.EditionLab
 }
 
 func (d *draft) name(edition uint32, text string) string {
-	if text = strings.Join(strings.Fields(card.TidyText(text)), " "); utf8.RuneCountInString(text) > maxName {
+	if text = card.TidyName(text); utf8.RuneCountInString(text) > maxName {
 		d.fail("name", edition, "%.80q: want at most %d characters", text, maxName)
 	}
 	return text
