@@ -57,7 +57,7 @@ installed() {
 	[ "$(dpkg-query --show --showformat '${db:Status-Status}\n' "$@" 2>&1 | sort -u)" = installed ]
 }
 
-# install_packages PACKAGE... installs Debian packages if any is missing.
+# install_packages PACKAGE... installs Debian packages if any is missing. It fails if that would remove another, such as a mail server.
 install_packages() {
 	if installed "$@"; then return; fi
 	if [ "$EUID" != 0 ]; then
@@ -65,7 +65,7 @@ install_packages() {
 		return 1
 	fi
 	apt-get update
-	DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends "$@"
+	DEBIAN_FRONTEND=noninteractive apt-get install -y --no-remove --no-install-recommends "$@"
 }
 
 # install_servers PACKAGE... installs servers without leaving them running. Debian starts each one, but the tests start their own.
@@ -74,6 +74,7 @@ install_servers() {
 		if ! installed "$server"; then
 			install_packages "$server"
 			service "$server" stop || true
+			update-rc.d "$server" disable || true
 		fi
 	done
 }
@@ -81,5 +82,5 @@ install_servers() {
 # install_long_test_packages installs what .ci/release and .ci/soak need besides the packages of .ci/run.
 install_long_test_packages() {
 	install_packages ca-certificates systemd openssl rpm man-db zip iptables iproute2 e2fsprogs util-linux firefox-esr
-	install_servers postgresql redis-server
+	install_servers postgresql redis-server opensmtpd
 }
