@@ -318,6 +318,7 @@ export interface AddGuestResponse {
 export interface AdoptRulesRequest {
 	rules?: RulesAdopted;
 	after: string;
+	keepSchedule: boolean;
 }
 
 export interface AlbumTeam {
@@ -534,12 +535,14 @@ export interface ChangeRulesRequest {
 	form?: RulesForm;
 	version: string;
 	dryRun: boolean;
+	keepSchedule: boolean;
 }
 
 export interface ChangeRulesResponse {
 	problems: RulesProblem[];
 	differences: RulesDifference[];
 	consequences: RulesConsequence[];
+	schedule: ScheduledItem[];
 }
 
 export interface CheckInvitationsRequest {
@@ -1311,6 +1314,7 @@ export interface GetRulesFormResponse {
 }
 
 export interface GetRulesRequest {
+	preview?: AdoptRulesRequest;
 }
 
 export interface GetRulesResponse {
@@ -1318,6 +1322,7 @@ export interface GetRulesResponse {
 	seq: string;
 	logTimeMs: string;
 	timeMs: string;
+	schedule: ScheduledItem[];
 }
 
 export interface GetStateRequest {
@@ -2578,6 +2583,16 @@ export type ScanState =
 	| "SCAN_STATE_BLANK"
 	| "SCAN_STATE_ENDED"
 	| "SCAN_STATE_REMOVED";
+
+export interface ScheduledItem {
+	kind: string;
+	name: string;
+	series: number;
+	before: string;
+	after: string;
+	moves: boolean;
+	warning: string;
+}
 
 export interface SendTestMailRequest {
 	to: string;

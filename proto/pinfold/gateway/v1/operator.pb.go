@@ -2949,9 +2949,10 @@ func (b0 EraseWearerRequest_builder) Build() *EraseWearerRequest {
 }
 
 type GetRulesRequest struct {
-	state         protoimpl.MessageState `protogen:"opaque.v1"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Preview *AdoptRulesRequest     `protobuf:"bytes,1,opt,name=preview,proto3"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *GetRulesRequest) Reset() {
@@ -2979,15 +2980,40 @@ func (x *GetRulesRequest) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
+func (x *GetRulesRequest) GetPreview() *AdoptRulesRequest {
+	if x != nil {
+		return x.xxx_hidden_Preview
+	}
+	return nil
+}
+
+func (x *GetRulesRequest) SetPreview(v *AdoptRulesRequest) {
+	x.xxx_hidden_Preview = v
+}
+
+func (x *GetRulesRequest) HasPreview() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Preview != nil
+}
+
+func (x *GetRulesRequest) ClearPreview() {
+	x.xxx_hidden_Preview = nil
+}
+
 type GetRulesRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// A change to preview in `schedule`, which needs the role `direct`. Nothing is applied.
+	Preview *AdoptRulesRequest
 }
 
 func (b0 GetRulesRequest_builder) Build() *GetRulesRequest {
 	m0 := &GetRulesRequest{}
 	b, x := &b0, m0
 	_, _ = b, x
+	x.xxx_hidden_Preview = b.Preview
 	return m0
 }
 
@@ -2997,6 +3023,7 @@ type GetRulesResponse struct {
 	xxx_hidden_Seq       uint64                 `protobuf:"varint,2,opt,name=seq,proto3"`
 	xxx_hidden_LogTimeMs int64                  `protobuf:"varint,3,opt,name=log_time_ms,json=logTimeMs,proto3"`
 	xxx_hidden_TimeMs    int64                  `protobuf:"varint,4,opt,name=time_ms,json=timeMs,proto3"`
+	xxx_hidden_Schedule  *[]*ScheduledItem      `protobuf:"bytes,5,rep,name=schedule,proto3"`
 	unknownFields        protoimpl.UnknownFields
 	sizeCache            protoimpl.SizeCache
 }
@@ -3054,6 +3081,15 @@ func (x *GetRulesResponse) GetTimeMs() int64 {
 	return 0
 }
 
+func (x *GetRulesResponse) GetSchedule() []*ScheduledItem {
+	if x != nil {
+		if x.xxx_hidden_Schedule != nil {
+			return *x.xxx_hidden_Schedule
+		}
+	}
+	return nil
+}
+
 func (x *GetRulesResponse) SetRules(v *v12.RulesAdopted) {
 	x.xxx_hidden_Rules = v
 }
@@ -3068,6 +3104,10 @@ func (x *GetRulesResponse) SetLogTimeMs(v int64) {
 
 func (x *GetRulesResponse) SetTimeMs(v int64) {
 	x.xxx_hidden_TimeMs = v
+}
+
+func (x *GetRulesResponse) SetSchedule(v []*ScheduledItem) {
+	x.xxx_hidden_Schedule = &v
 }
 
 func (x *GetRulesResponse) HasRules() bool {
@@ -3092,6 +3132,8 @@ type GetRulesResponse_builder struct {
 	LogTimeMs int64
 	// The gateway's current time, in milliseconds since the Unix epoch.
 	TimeMs int64
+	// What depends on the dates, if `preview` changes them or the time zone.
+	Schedule []*ScheduledItem
 }
 
 func (b0 GetRulesResponse_builder) Build() *GetRulesResponse {
@@ -3102,15 +3144,17 @@ func (b0 GetRulesResponse_builder) Build() *GetRulesResponse {
 	x.xxx_hidden_Seq = b.Seq
 	x.xxx_hidden_LogTimeMs = b.LogTimeMs
 	x.xxx_hidden_TimeMs = b.TimeMs
+	x.xxx_hidden_Schedule = &b.Schedule
 	return m0
 }
 
 type AdoptRulesRequest struct {
-	state            protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Rules *v12.RulesAdopted      `protobuf:"bytes,1,opt,name=rules,proto3"`
-	xxx_hidden_After uint64                 `protobuf:"varint,2,opt,name=after,proto3"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	state                   protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Rules        *v12.RulesAdopted      `protobuf:"bytes,1,opt,name=rules,proto3"`
+	xxx_hidden_After        uint64                 `protobuf:"varint,2,opt,name=after,proto3"`
+	xxx_hidden_KeepSchedule bool                   `protobuf:"varint,3,opt,name=keep_schedule,json=keepSchedule,proto3"`
+	unknownFields           protoimpl.UnknownFields
+	sizeCache               protoimpl.SizeCache
 }
 
 func (x *AdoptRulesRequest) Reset() {
@@ -3152,12 +3196,23 @@ func (x *AdoptRulesRequest) GetAfter() uint64 {
 	return 0
 }
 
+func (x *AdoptRulesRequest) GetKeepSchedule() bool {
+	if x != nil {
+		return x.xxx_hidden_KeepSchedule
+	}
+	return false
+}
+
 func (x *AdoptRulesRequest) SetRules(v *v12.RulesAdopted) {
 	x.xxx_hidden_Rules = v
 }
 
 func (x *AdoptRulesRequest) SetAfter(v uint64) {
 	x.xxx_hidden_After = v
+}
+
+func (x *AdoptRulesRequest) SetKeepSchedule(v bool) {
+	x.xxx_hidden_KeepSchedule = v
 }
 
 func (x *AdoptRulesRequest) HasRules() bool {
@@ -3178,6 +3233,8 @@ type AdoptRulesRequest_builder struct {
 	Rules *v12.RulesAdopted
 	// The `seq` that `GetRules` returned with the rules that this request replaces.
 	After uint64
+	// Leave scheduled announcements, series and places as they are. By default, they move with the opening.
+	KeepSchedule bool
 }
 
 func (b0 AdoptRulesRequest_builder) Build() *AdoptRulesRequest {
@@ -3186,6 +3243,7 @@ func (b0 AdoptRulesRequest_builder) Build() *AdoptRulesRequest {
 	_, _ = b, x
 	x.xxx_hidden_Rules = b.Rules
 	x.xxx_hidden_After = b.After
+	x.xxx_hidden_KeepSchedule = b.KeepSchedule
 	return m0
 }
 
@@ -3456,7 +3514,7 @@ var File_pinfold_gateway_v1_operator_proto protoreflect.FileDescriptor
 
 const file_pinfold_gateway_v1_operator_proto_rawDesc = "" +
 	"\n" +
-	"!pinfold/gateway/v1/operator.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a pinfold/gateway/v1/account.proto\x1a pinfold/gateway/v1/gateway.proto\x1a\x18pinfold/log/v1/log.proto\x1a\x1cpinfold/log/v1/trading.proto\x1a\x1cpinfold/steps/v1/steps.proto\x1a\x18pinfold/tap/v1/tap.proto\"K\n" +
+	"!pinfold/gateway/v1/operator.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a pinfold/gateway/v1/account.proto\x1a pinfold/gateway/v1/gateway.proto\x1a\x1epinfold/gateway/v1/rules.proto\x1a\x18pinfold/log/v1/log.proto\x1a\x1cpinfold/log/v1/trading.proto\x1a\x1cpinfold/steps/v1/steps.proto\x1a\x18pinfold/tap/v1/tap.proto\"K\n" +
 	"\x13RegisterPinsRequest\x124\n" +
 	"\x04pins\x18\x01 \x03(\v2 .pinfold.gateway.v1.RegistrationR\x04pins\"?\n" +
 	"\fRegistration\x12\x10\n" +
@@ -3595,16 +3653,19 @@ const file_pinfold_gateway_v1_operator_proto_rawDesc = "" +
 	"\x06reason\x18\x04 \x01(\x0e2\x1a.pinfold.log.v1.RevocationR\x06reasonB\a\n" +
 	"\x05award\",\n" +
 	"\x12EraseWearerRequest\x12\x16\n" +
-	"\x06wearer\x18\x01 \x01(\tR\x06wearer\"\x11\n" +
-	"\x0fGetRulesRequest\"\x91\x01\n" +
+	"\x06wearer\x18\x01 \x01(\tR\x06wearer\"R\n" +
+	"\x0fGetRulesRequest\x12?\n" +
+	"\apreview\x18\x01 \x01(\v2%.pinfold.gateway.v1.AdoptRulesRequestR\apreview\"\xd0\x01\n" +
 	"\x10GetRulesResponse\x122\n" +
 	"\x05rules\x18\x01 \x01(\v2\x1c.pinfold.log.v1.RulesAdoptedR\x05rules\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x1e\n" +
 	"\vlog_time_ms\x18\x03 \x01(\x03R\tlogTimeMs\x12\x17\n" +
-	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\"]\n" +
+	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\x12=\n" +
+	"\bschedule\x18\x05 \x03(\v2!.pinfold.gateway.v1.ScheduledItemR\bschedule\"\x82\x01\n" +
 	"\x11AdoptRulesRequest\x122\n" +
 	"\x05rules\x18\x01 \x01(\v2\x1c.pinfold.log.v1.RulesAdoptedR\x05rules\x12\x14\n" +
-	"\x05after\x18\x02 \x01(\x04R\x05after\"-\n" +
+	"\x05after\x18\x02 \x01(\x04R\x05after\x12#\n" +
+	"\rkeep_schedule\x18\x03 \x01(\bR\fkeepSchedule\"-\n" +
 	"\x12CorrectTimeRequest\x12\x17\n" +
 	"\atime_ms\x18\x01 \x01(\x03R\x06timeMs\"[\n" +
 	"\x13CorrectTimeResponse\x12\x10\n" +
@@ -3739,6 +3800,7 @@ var file_pinfold_gateway_v1_operator_proto_goTypes = []any{
 	(v12.OfferEnding)(0),            // 46: pinfold.log.v1.OfferEnding
 	(v12.TradeRefusal)(0),           // 47: pinfold.log.v1.TradeRefusal
 	(*v12.RulesAdopted)(nil),        // 48: pinfold.log.v1.RulesAdopted
+	(*ScheduledItem)(nil),           // 49: pinfold.gateway.v1.ScheduledItem
 }
 var file_pinfold_gateway_v1_operator_proto_depIdxs = []int32{
 	4,  // 0: pinfold.gateway.v1.RegisterPinsRequest.pins:type_name -> pinfold.gateway.v1.Registration
@@ -3769,43 +3831,45 @@ var file_pinfold_gateway_v1_operator_proto_depIdxs = []int32{
 	43, // 25: pinfold.gateway.v1.RevokeFriendshipRequest.reason:type_name -> pinfold.log.v1.Revocation
 	44, // 26: pinfold.gateway.v1.RevokeAwardRequest.medal:type_name -> pinfold.log.v1.Medal
 	43, // 27: pinfold.gateway.v1.RevokeAwardRequest.reason:type_name -> pinfold.log.v1.Revocation
-	48, // 28: pinfold.gateway.v1.GetRulesResponse.rules:type_name -> pinfold.log.v1.RulesAdopted
-	48, // 29: pinfold.gateway.v1.AdoptRulesRequest.rules:type_name -> pinfold.log.v1.RulesAdopted
-	3,  // 30: pinfold.gateway.v1.OperatorService.RegisterPins:input_type -> pinfold.gateway.v1.RegisterPinsRequest
-	6,  // 31: pinfold.gateway.v1.OperatorService.MakePinCode:input_type -> pinfold.gateway.v1.MakePinCodeRequest
-	8,  // 32: pinfold.gateway.v1.OperatorService.MakePairingCode:input_type -> pinfold.gateway.v1.MakePairingCodeRequest
-	11, // 33: pinfold.gateway.v1.OperatorService.GetState:input_type -> pinfold.gateway.v1.GetStateRequest
-	15, // 34: pinfold.gateway.v1.OperatorService.FindWearer:input_type -> pinfold.gateway.v1.FindWearerRequest
-	18, // 35: pinfold.gateway.v1.OperatorService.GetTimeline:input_type -> pinfold.gateway.v1.GetTimelineRequest
-	23, // 36: pinfold.gateway.v1.OperatorService.RetirePin:input_type -> pinfold.gateway.v1.RetirePinRequest
-	24, // 37: pinfold.gateway.v1.OperatorService.EndSessions:input_type -> pinfold.gateway.v1.EndSessionsRequest
-	26, // 38: pinfold.gateway.v1.OperatorService.RevokeFriendship:input_type -> pinfold.gateway.v1.RevokeFriendshipRequest
-	27, // 39: pinfold.gateway.v1.OperatorService.RevokeAward:input_type -> pinfold.gateway.v1.RevokeAwardRequest
-	28, // 40: pinfold.gateway.v1.OperatorService.EraseWearer:input_type -> pinfold.gateway.v1.EraseWearerRequest
-	29, // 41: pinfold.gateway.v1.OperatorService.GetRules:input_type -> pinfold.gateway.v1.GetRulesRequest
-	31, // 42: pinfold.gateway.v1.OperatorService.AdoptRules:input_type -> pinfold.gateway.v1.AdoptRulesRequest
-	32, // 43: pinfold.gateway.v1.OperatorService.CorrectTime:input_type -> pinfold.gateway.v1.CorrectTimeRequest
-	34, // 44: pinfold.gateway.v1.OperatorService.FinishGames:input_type -> pinfold.gateway.v1.FinishGamesRequest
-	5,  // 45: pinfold.gateway.v1.OperatorService.RegisterPins:output_type -> pinfold.gateway.v1.RegisterPinsResponse
-	7,  // 46: pinfold.gateway.v1.OperatorService.MakePinCode:output_type -> pinfold.gateway.v1.MakePinCodeResponse
-	9,  // 47: pinfold.gateway.v1.OperatorService.MakePairingCode:output_type -> pinfold.gateway.v1.MakePairingCodeResponse
-	12, // 48: pinfold.gateway.v1.OperatorService.GetState:output_type -> pinfold.gateway.v1.GetStateResponse
-	16, // 49: pinfold.gateway.v1.OperatorService.FindWearer:output_type -> pinfold.gateway.v1.FoundWearer
-	19, // 50: pinfold.gateway.v1.OperatorService.GetTimeline:output_type -> pinfold.gateway.v1.GetTimelineResponse
-	10, // 51: pinfold.gateway.v1.OperatorService.RetirePin:output_type -> pinfold.gateway.v1.ActResponse
-	25, // 52: pinfold.gateway.v1.OperatorService.EndSessions:output_type -> pinfold.gateway.v1.EndSessionsResponse
-	10, // 53: pinfold.gateway.v1.OperatorService.RevokeFriendship:output_type -> pinfold.gateway.v1.ActResponse
-	10, // 54: pinfold.gateway.v1.OperatorService.RevokeAward:output_type -> pinfold.gateway.v1.ActResponse
-	10, // 55: pinfold.gateway.v1.OperatorService.EraseWearer:output_type -> pinfold.gateway.v1.ActResponse
-	30, // 56: pinfold.gateway.v1.OperatorService.GetRules:output_type -> pinfold.gateway.v1.GetRulesResponse
-	10, // 57: pinfold.gateway.v1.OperatorService.AdoptRules:output_type -> pinfold.gateway.v1.ActResponse
-	33, // 58: pinfold.gateway.v1.OperatorService.CorrectTime:output_type -> pinfold.gateway.v1.CorrectTimeResponse
-	35, // 59: pinfold.gateway.v1.OperatorService.FinishGames:output_type -> pinfold.gateway.v1.FinishGamesResponse
-	45, // [45:60] is the sub-list for method output_type
-	30, // [30:45] is the sub-list for method input_type
-	30, // [30:30] is the sub-list for extension type_name
-	30, // [30:30] is the sub-list for extension extendee
-	0,  // [0:30] is the sub-list for field type_name
+	31, // 28: pinfold.gateway.v1.GetRulesRequest.preview:type_name -> pinfold.gateway.v1.AdoptRulesRequest
+	48, // 29: pinfold.gateway.v1.GetRulesResponse.rules:type_name -> pinfold.log.v1.RulesAdopted
+	49, // 30: pinfold.gateway.v1.GetRulesResponse.schedule:type_name -> pinfold.gateway.v1.ScheduledItem
+	48, // 31: pinfold.gateway.v1.AdoptRulesRequest.rules:type_name -> pinfold.log.v1.RulesAdopted
+	3,  // 32: pinfold.gateway.v1.OperatorService.RegisterPins:input_type -> pinfold.gateway.v1.RegisterPinsRequest
+	6,  // 33: pinfold.gateway.v1.OperatorService.MakePinCode:input_type -> pinfold.gateway.v1.MakePinCodeRequest
+	8,  // 34: pinfold.gateway.v1.OperatorService.MakePairingCode:input_type -> pinfold.gateway.v1.MakePairingCodeRequest
+	11, // 35: pinfold.gateway.v1.OperatorService.GetState:input_type -> pinfold.gateway.v1.GetStateRequest
+	15, // 36: pinfold.gateway.v1.OperatorService.FindWearer:input_type -> pinfold.gateway.v1.FindWearerRequest
+	18, // 37: pinfold.gateway.v1.OperatorService.GetTimeline:input_type -> pinfold.gateway.v1.GetTimelineRequest
+	23, // 38: pinfold.gateway.v1.OperatorService.RetirePin:input_type -> pinfold.gateway.v1.RetirePinRequest
+	24, // 39: pinfold.gateway.v1.OperatorService.EndSessions:input_type -> pinfold.gateway.v1.EndSessionsRequest
+	26, // 40: pinfold.gateway.v1.OperatorService.RevokeFriendship:input_type -> pinfold.gateway.v1.RevokeFriendshipRequest
+	27, // 41: pinfold.gateway.v1.OperatorService.RevokeAward:input_type -> pinfold.gateway.v1.RevokeAwardRequest
+	28, // 42: pinfold.gateway.v1.OperatorService.EraseWearer:input_type -> pinfold.gateway.v1.EraseWearerRequest
+	29, // 43: pinfold.gateway.v1.OperatorService.GetRules:input_type -> pinfold.gateway.v1.GetRulesRequest
+	31, // 44: pinfold.gateway.v1.OperatorService.AdoptRules:input_type -> pinfold.gateway.v1.AdoptRulesRequest
+	32, // 45: pinfold.gateway.v1.OperatorService.CorrectTime:input_type -> pinfold.gateway.v1.CorrectTimeRequest
+	34, // 46: pinfold.gateway.v1.OperatorService.FinishGames:input_type -> pinfold.gateway.v1.FinishGamesRequest
+	5,  // 47: pinfold.gateway.v1.OperatorService.RegisterPins:output_type -> pinfold.gateway.v1.RegisterPinsResponse
+	7,  // 48: pinfold.gateway.v1.OperatorService.MakePinCode:output_type -> pinfold.gateway.v1.MakePinCodeResponse
+	9,  // 49: pinfold.gateway.v1.OperatorService.MakePairingCode:output_type -> pinfold.gateway.v1.MakePairingCodeResponse
+	12, // 50: pinfold.gateway.v1.OperatorService.GetState:output_type -> pinfold.gateway.v1.GetStateResponse
+	16, // 51: pinfold.gateway.v1.OperatorService.FindWearer:output_type -> pinfold.gateway.v1.FoundWearer
+	19, // 52: pinfold.gateway.v1.OperatorService.GetTimeline:output_type -> pinfold.gateway.v1.GetTimelineResponse
+	10, // 53: pinfold.gateway.v1.OperatorService.RetirePin:output_type -> pinfold.gateway.v1.ActResponse
+	25, // 54: pinfold.gateway.v1.OperatorService.EndSessions:output_type -> pinfold.gateway.v1.EndSessionsResponse
+	10, // 55: pinfold.gateway.v1.OperatorService.RevokeFriendship:output_type -> pinfold.gateway.v1.ActResponse
+	10, // 56: pinfold.gateway.v1.OperatorService.RevokeAward:output_type -> pinfold.gateway.v1.ActResponse
+	10, // 57: pinfold.gateway.v1.OperatorService.EraseWearer:output_type -> pinfold.gateway.v1.ActResponse
+	30, // 58: pinfold.gateway.v1.OperatorService.GetRules:output_type -> pinfold.gateway.v1.GetRulesResponse
+	10, // 59: pinfold.gateway.v1.OperatorService.AdoptRules:output_type -> pinfold.gateway.v1.ActResponse
+	33, // 60: pinfold.gateway.v1.OperatorService.CorrectTime:output_type -> pinfold.gateway.v1.CorrectTimeResponse
+	35, // 61: pinfold.gateway.v1.OperatorService.FinishGames:output_type -> pinfold.gateway.v1.FinishGamesResponse
+	47, // [47:62] is the sub-list for method output_type
+	32, // [32:47] is the sub-list for method input_type
+	32, // [32:32] is the sub-list for extension type_name
+	32, // [32:32] is the sub-list for extension extendee
+	0,  // [0:32] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_operator_proto_init() }
@@ -3815,6 +3879,7 @@ func file_pinfold_gateway_v1_operator_proto_init() {
 	}
 	file_pinfold_gateway_v1_account_proto_init()
 	file_pinfold_gateway_v1_gateway_proto_init()
+	file_pinfold_gateway_v1_rules_proto_init()
 	file_pinfold_gateway_v1_operator_proto_msgTypes[24].OneofWrappers = []any{
 		(*revokeAwardRequest_Medal)(nil),
 		(*revokeAwardRequest_Background)(nil),

@@ -628,12 +628,13 @@ func (b0 ListDrawnCollectiblesResponse_builder) Build() *ListDrawnCollectiblesRe
 }
 
 type ChangeRulesRequest struct {
-	state              protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Form    *RulesForm             `protobuf:"bytes,1,opt,name=form,proto3"`
-	xxx_hidden_Version string                 `protobuf:"bytes,2,opt,name=version,proto3"`
-	xxx_hidden_DryRun  bool                   `protobuf:"varint,3,opt,name=dry_run,json=dryRun,proto3"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	state                   protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Form         *RulesForm             `protobuf:"bytes,1,opt,name=form,proto3"`
+	xxx_hidden_Version      string                 `protobuf:"bytes,2,opt,name=version,proto3"`
+	xxx_hidden_DryRun       bool                   `protobuf:"varint,3,opt,name=dry_run,json=dryRun,proto3"`
+	xxx_hidden_KeepSchedule bool                   `protobuf:"varint,4,opt,name=keep_schedule,json=keepSchedule,proto3"`
+	unknownFields           protoimpl.UnknownFields
+	sizeCache               protoimpl.SizeCache
 }
 
 func (x *ChangeRulesRequest) Reset() {
@@ -682,6 +683,13 @@ func (x *ChangeRulesRequest) GetDryRun() bool {
 	return false
 }
 
+func (x *ChangeRulesRequest) GetKeepSchedule() bool {
+	if x != nil {
+		return x.xxx_hidden_KeepSchedule
+	}
+	return false
+}
+
 func (x *ChangeRulesRequest) SetForm(v *RulesForm) {
 	x.xxx_hidden_Form = v
 }
@@ -692,6 +700,10 @@ func (x *ChangeRulesRequest) SetVersion(v string) {
 
 func (x *ChangeRulesRequest) SetDryRun(v bool) {
 	x.xxx_hidden_DryRun = v
+}
+
+func (x *ChangeRulesRequest) SetKeepSchedule(v bool) {
+	x.xxx_hidden_KeepSchedule = v
 }
 
 func (x *ChangeRulesRequest) HasForm() bool {
@@ -714,6 +726,8 @@ type ChangeRulesRequest_builder struct {
 	Version string
 	// Only report what would change.
 	DryRun bool
+	// Leave scheduled announcements, series and places as they are. By default, they move with the opening.
+	KeepSchedule bool
 }
 
 func (b0 ChangeRulesRequest_builder) Build() *ChangeRulesRequest {
@@ -723,6 +737,7 @@ func (b0 ChangeRulesRequest_builder) Build() *ChangeRulesRequest {
 	x.xxx_hidden_Form = b.Form
 	x.xxx_hidden_Version = b.Version
 	x.xxx_hidden_DryRun = b.DryRun
+	x.xxx_hidden_KeepSchedule = b.KeepSchedule
 	return m0
 }
 
@@ -731,6 +746,7 @@ type ChangeRulesResponse struct {
 	xxx_hidden_Problems     *[]*RulesProblem       `protobuf:"bytes,1,rep,name=problems,proto3"`
 	xxx_hidden_Differences  *[]*RulesDifference    `protobuf:"bytes,2,rep,name=differences,proto3"`
 	xxx_hidden_Consequences *[]*RulesConsequence   `protobuf:"bytes,3,rep,name=consequences,proto3"`
+	xxx_hidden_Schedule     *[]*ScheduledItem      `protobuf:"bytes,4,rep,name=schedule,proto3"`
 	unknownFields           protoimpl.UnknownFields
 	sizeCache               protoimpl.SizeCache
 }
@@ -787,6 +803,15 @@ func (x *ChangeRulesResponse) GetConsequences() []*RulesConsequence {
 	return nil
 }
 
+func (x *ChangeRulesResponse) GetSchedule() []*ScheduledItem {
+	if x != nil {
+		if x.xxx_hidden_Schedule != nil {
+			return *x.xxx_hidden_Schedule
+		}
+	}
+	return nil
+}
+
 func (x *ChangeRulesResponse) SetProblems(v []*RulesProblem) {
 	x.xxx_hidden_Problems = &v
 }
@@ -799,6 +824,10 @@ func (x *ChangeRulesResponse) SetConsequences(v []*RulesConsequence) {
 	x.xxx_hidden_Consequences = &v
 }
 
+func (x *ChangeRulesResponse) SetSchedule(v []*ScheduledItem) {
+	x.xxx_hidden_Schedule = &v
+}
+
 type ChangeRulesResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -808,6 +837,8 @@ type ChangeRulesResponse_builder struct {
 	Differences []*RulesDifference
 	// What the differences mean for attendees.
 	Consequences []*RulesConsequence
+	// What depends on the dates, if they or the time zone change.
+	Schedule []*ScheduledItem
 }
 
 func (b0 ChangeRulesResponse_builder) Build() *ChangeRulesResponse {
@@ -817,6 +848,157 @@ func (b0 ChangeRulesResponse_builder) Build() *ChangeRulesResponse {
 	x.xxx_hidden_Problems = &b.Problems
 	x.xxx_hidden_Differences = &b.Differences
 	x.xxx_hidden_Consequences = &b.Consequences
+	x.xxx_hidden_Schedule = &b.Schedule
+	return m0
+}
+
+// ScheduledItem is something with its own time or days, and what a change of the event's dates does to it.
+type ScheduledItem struct {
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Kind    string                 `protobuf:"bytes,1,opt,name=kind,proto3"`
+	xxx_hidden_Name    string                 `protobuf:"bytes,2,opt,name=name,proto3"`
+	xxx_hidden_Series  uint32                 `protobuf:"varint,3,opt,name=series,proto3"`
+	xxx_hidden_Before  string                 `protobuf:"bytes,4,opt,name=before,proto3"`
+	xxx_hidden_After   string                 `protobuf:"bytes,5,opt,name=after,proto3"`
+	xxx_hidden_Moves   bool                   `protobuf:"varint,6,opt,name=moves,proto3"`
+	xxx_hidden_Warning string                 `protobuf:"bytes,7,opt,name=warning,proto3"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *ScheduledItem) Reset() {
+	*x = ScheduledItem{}
+	mi := &file_pinfold_gateway_v1_rules_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ScheduledItem) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ScheduledItem) ProtoMessage() {}
+
+func (x *ScheduledItem) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_rules_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *ScheduledItem) GetKind() string {
+	if x != nil {
+		return x.xxx_hidden_Kind
+	}
+	return ""
+}
+
+func (x *ScheduledItem) GetName() string {
+	if x != nil {
+		return x.xxx_hidden_Name
+	}
+	return ""
+}
+
+func (x *ScheduledItem) GetSeries() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Series
+	}
+	return 0
+}
+
+func (x *ScheduledItem) GetBefore() string {
+	if x != nil {
+		return x.xxx_hidden_Before
+	}
+	return ""
+}
+
+func (x *ScheduledItem) GetAfter() string {
+	if x != nil {
+		return x.xxx_hidden_After
+	}
+	return ""
+}
+
+func (x *ScheduledItem) GetMoves() bool {
+	if x != nil {
+		return x.xxx_hidden_Moves
+	}
+	return false
+}
+
+func (x *ScheduledItem) GetWarning() string {
+	if x != nil {
+		return x.xxx_hidden_Warning
+	}
+	return ""
+}
+
+func (x *ScheduledItem) SetKind(v string) {
+	x.xxx_hidden_Kind = v
+}
+
+func (x *ScheduledItem) SetName(v string) {
+	x.xxx_hidden_Name = v
+}
+
+func (x *ScheduledItem) SetSeries(v uint32) {
+	x.xxx_hidden_Series = v
+}
+
+func (x *ScheduledItem) SetBefore(v string) {
+	x.xxx_hidden_Before = v
+}
+
+func (x *ScheduledItem) SetAfter(v string) {
+	x.xxx_hidden_After = v
+}
+
+func (x *ScheduledItem) SetMoves(v bool) {
+	x.xxx_hidden_Moves = v
+}
+
+func (x *ScheduledItem) SetWarning(v string) {
+	x.xxx_hidden_Warning = v
+}
+
+type ScheduledItem_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// `announcement`, `series` or `place`. It is `trading` for all series and places if they cannot be read.
+	Kind string
+	// The name, which may be empty. For an announcement, it is the text, which only organisers get.
+	Name string
+	// The number of a series, or 0.
+	Series uint32
+	// An announcement's local time, such as `2027-06-01 09:00`, or a first and last day, such as `2027-06-01/2027-06-03`.
+	// Either day may be empty. The whole value is empty for an added series.
+	Before string
+	// The same after the change, in the new time zone. It is empty for a removed series.
+	After string
+	// Whether the change moves, adds or removes the item.
+	Moves bool
+	// Why the item needs attention, or empty: `past`, `has_copies`, `outside` or `unavailable`. Later releases may add codes.
+	Warning string
+}
+
+func (b0 ScheduledItem_builder) Build() *ScheduledItem {
+	m0 := &ScheduledItem{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Kind = b.Kind
+	x.xxx_hidden_Name = b.Name
+	x.xxx_hidden_Series = b.Series
+	x.xxx_hidden_Before = b.Before
+	x.xxx_hidden_After = b.After
+	x.xxx_hidden_Moves = b.Moves
+	x.xxx_hidden_Warning = b.Warning
 	return m0
 }
 
@@ -835,7 +1017,7 @@ type RulesProblem struct {
 
 func (x *RulesProblem) Reset() {
 	*x = RulesProblem{}
-	mi := &file_pinfold_gateway_v1_rules_proto_msgTypes[8]
+	mi := &file_pinfold_gateway_v1_rules_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -847,7 +1029,7 @@ func (x *RulesProblem) String() string {
 func (*RulesProblem) ProtoMessage() {}
 
 func (x *RulesProblem) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_rules_proto_msgTypes[8]
+	mi := &file_pinfold_gateway_v1_rules_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -966,7 +1148,7 @@ type RulesDifference struct {
 
 func (x *RulesDifference) Reset() {
 	*x = RulesDifference{}
-	mi := &file_pinfold_gateway_v1_rules_proto_msgTypes[9]
+	mi := &file_pinfold_gateway_v1_rules_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -978,7 +1160,7 @@ func (x *RulesDifference) String() string {
 func (*RulesDifference) ProtoMessage() {}
 
 func (x *RulesDifference) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_rules_proto_msgTypes[9]
+	mi := &file_pinfold_gateway_v1_rules_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1056,7 +1238,7 @@ type RulesConsequence struct {
 
 func (x *RulesConsequence) Reset() {
 	*x = RulesConsequence{}
-	mi := &file_pinfold_gateway_v1_rules_proto_msgTypes[10]
+	mi := &file_pinfold_gateway_v1_rules_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1068,7 +1250,7 @@ func (x *RulesConsequence) String() string {
 func (*RulesConsequence) ProtoMessage() {}
 
 func (x *RulesConsequence) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_rules_proto_msgTypes[10]
+	mi := &file_pinfold_gateway_v1_rules_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1167,15 +1349,25 @@ const file_pinfold_gateway_v1_rules_proto_rawDesc = "" +
 	"\aversion\x18\x02 \x01(\tR\aversion\"\x1e\n" +
 	"\x1cListDrawnCollectiblesRequest\"i\n" +
 	"\x1dListDrawnCollectiblesResponse\x12H\n" +
-	"\fcollectibles\x18\x01 \x03(\v2$.pinfold.gateway.v1.RulesCollectibleR\fcollectibles\"z\n" +
+	"\fcollectibles\x18\x01 \x03(\v2$.pinfold.gateway.v1.RulesCollectibleR\fcollectibles\"\x9f\x01\n" +
 	"\x12ChangeRulesRequest\x121\n" +
 	"\x04form\x18\x01 \x01(\v2\x1d.pinfold.gateway.v1.RulesFormR\x04form\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\tR\aversion\x12\x17\n" +
-	"\adry_run\x18\x03 \x01(\bR\x06dryRun\"\xe4\x01\n" +
+	"\adry_run\x18\x03 \x01(\bR\x06dryRun\x12#\n" +
+	"\rkeep_schedule\x18\x04 \x01(\bR\fkeepSchedule\"\xa3\x02\n" +
 	"\x13ChangeRulesResponse\x12<\n" +
 	"\bproblems\x18\x01 \x03(\v2 .pinfold.gateway.v1.RulesProblemR\bproblems\x12E\n" +
 	"\vdifferences\x18\x02 \x03(\v2#.pinfold.gateway.v1.RulesDifferenceR\vdifferences\x12H\n" +
-	"\fconsequences\x18\x03 \x03(\v2$.pinfold.gateway.v1.RulesConsequenceR\fconsequences\"\x88\x01\n" +
+	"\fconsequences\x18\x03 \x03(\v2$.pinfold.gateway.v1.RulesConsequenceR\fconsequences\x12=\n" +
+	"\bschedule\x18\x04 \x03(\v2!.pinfold.gateway.v1.ScheduledItemR\bschedule\"\xad\x01\n" +
+	"\rScheduledItem\x12\x12\n" +
+	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\x12\x16\n" +
+	"\x06series\x18\x03 \x01(\rR\x06series\x12\x16\n" +
+	"\x06before\x18\x04 \x01(\tR\x06before\x12\x14\n" +
+	"\x05after\x18\x05 \x01(\tR\x05after\x12\x14\n" +
+	"\x05moves\x18\x06 \x01(\bR\x05moves\x12\x18\n" +
+	"\awarning\x18\a \x01(\tR\awarning\"\x88\x01\n" +
 	"\fRulesProblem\x12\x14\n" +
 	"\x05field\x18\x01 \x01(\tR\x05field\x12\x10\n" +
 	"\x03row\x18\x02 \x01(\rR\x03row\x12\x12\n" +
@@ -1199,7 +1391,7 @@ const file_pinfold_gateway_v1_rules_proto_rawDesc = "" +
 	"\vChangeRules\x12&.pinfold.gateway.v1.ChangeRulesRequest\x1a'.pinfold.gateway.v1.ChangeRulesResponse\"\x05\xa2\x94%\x01\n" +
 	"B,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
 
-var file_pinfold_gateway_v1_rules_proto_msgTypes = make([]protoimpl.MessageInfo, 11)
+var file_pinfold_gateway_v1_rules_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
 var file_pinfold_gateway_v1_rules_proto_goTypes = []any{
 	(*RulesForm)(nil),                     // 0: pinfold.gateway.v1.RulesForm
 	(*RulesCollectible)(nil),              // 1: pinfold.gateway.v1.RulesCollectible
@@ -1209,29 +1401,31 @@ var file_pinfold_gateway_v1_rules_proto_goTypes = []any{
 	(*ListDrawnCollectiblesResponse)(nil), // 5: pinfold.gateway.v1.ListDrawnCollectiblesResponse
 	(*ChangeRulesRequest)(nil),            // 6: pinfold.gateway.v1.ChangeRulesRequest
 	(*ChangeRulesResponse)(nil),           // 7: pinfold.gateway.v1.ChangeRulesResponse
-	(*RulesProblem)(nil),                  // 8: pinfold.gateway.v1.RulesProblem
-	(*RulesDifference)(nil),               // 9: pinfold.gateway.v1.RulesDifference
-	(*RulesConsequence)(nil),              // 10: pinfold.gateway.v1.RulesConsequence
+	(*ScheduledItem)(nil),                 // 8: pinfold.gateway.v1.ScheduledItem
+	(*RulesProblem)(nil),                  // 9: pinfold.gateway.v1.RulesProblem
+	(*RulesDifference)(nil),               // 10: pinfold.gateway.v1.RulesDifference
+	(*RulesConsequence)(nil),              // 11: pinfold.gateway.v1.RulesConsequence
 }
 var file_pinfold_gateway_v1_rules_proto_depIdxs = []int32{
 	1,  // 0: pinfold.gateway.v1.RulesForm.collectibles:type_name -> pinfold.gateway.v1.RulesCollectible
 	0,  // 1: pinfold.gateway.v1.GetRulesFormResponse.form:type_name -> pinfold.gateway.v1.RulesForm
 	1,  // 2: pinfold.gateway.v1.ListDrawnCollectiblesResponse.collectibles:type_name -> pinfold.gateway.v1.RulesCollectible
 	0,  // 3: pinfold.gateway.v1.ChangeRulesRequest.form:type_name -> pinfold.gateway.v1.RulesForm
-	8,  // 4: pinfold.gateway.v1.ChangeRulesResponse.problems:type_name -> pinfold.gateway.v1.RulesProblem
-	9,  // 5: pinfold.gateway.v1.ChangeRulesResponse.differences:type_name -> pinfold.gateway.v1.RulesDifference
-	10, // 6: pinfold.gateway.v1.ChangeRulesResponse.consequences:type_name -> pinfold.gateway.v1.RulesConsequence
-	2,  // 7: pinfold.gateway.v1.RulesService.GetRulesForm:input_type -> pinfold.gateway.v1.GetRulesFormRequest
-	4,  // 8: pinfold.gateway.v1.RulesService.ListDrawnCollectibles:input_type -> pinfold.gateway.v1.ListDrawnCollectiblesRequest
-	6,  // 9: pinfold.gateway.v1.RulesService.ChangeRules:input_type -> pinfold.gateway.v1.ChangeRulesRequest
-	3,  // 10: pinfold.gateway.v1.RulesService.GetRulesForm:output_type -> pinfold.gateway.v1.GetRulesFormResponse
-	5,  // 11: pinfold.gateway.v1.RulesService.ListDrawnCollectibles:output_type -> pinfold.gateway.v1.ListDrawnCollectiblesResponse
-	7,  // 12: pinfold.gateway.v1.RulesService.ChangeRules:output_type -> pinfold.gateway.v1.ChangeRulesResponse
-	10, // [10:13] is the sub-list for method output_type
-	7,  // [7:10] is the sub-list for method input_type
-	7,  // [7:7] is the sub-list for extension type_name
-	7,  // [7:7] is the sub-list for extension extendee
-	0,  // [0:7] is the sub-list for field type_name
+	9,  // 4: pinfold.gateway.v1.ChangeRulesResponse.problems:type_name -> pinfold.gateway.v1.RulesProblem
+	10, // 5: pinfold.gateway.v1.ChangeRulesResponse.differences:type_name -> pinfold.gateway.v1.RulesDifference
+	11, // 6: pinfold.gateway.v1.ChangeRulesResponse.consequences:type_name -> pinfold.gateway.v1.RulesConsequence
+	8,  // 7: pinfold.gateway.v1.ChangeRulesResponse.schedule:type_name -> pinfold.gateway.v1.ScheduledItem
+	2,  // 8: pinfold.gateway.v1.RulesService.GetRulesForm:input_type -> pinfold.gateway.v1.GetRulesFormRequest
+	4,  // 9: pinfold.gateway.v1.RulesService.ListDrawnCollectibles:input_type -> pinfold.gateway.v1.ListDrawnCollectiblesRequest
+	6,  // 10: pinfold.gateway.v1.RulesService.ChangeRules:input_type -> pinfold.gateway.v1.ChangeRulesRequest
+	3,  // 11: pinfold.gateway.v1.RulesService.GetRulesForm:output_type -> pinfold.gateway.v1.GetRulesFormResponse
+	5,  // 12: pinfold.gateway.v1.RulesService.ListDrawnCollectibles:output_type -> pinfold.gateway.v1.ListDrawnCollectiblesResponse
+	7,  // 13: pinfold.gateway.v1.RulesService.ChangeRules:output_type -> pinfold.gateway.v1.ChangeRulesResponse
+	11, // [11:14] is the sub-list for method output_type
+	8,  // [8:11] is the sub-list for method input_type
+	8,  // [8:8] is the sub-list for extension type_name
+	8,  // [8:8] is the sub-list for extension extendee
+	0,  // [0:8] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_rules_proto_init() }
@@ -1245,7 +1439,7 @@ func file_pinfold_gateway_v1_rules_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_gateway_v1_rules_proto_rawDesc), len(file_pinfold_gateway_v1_rules_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   11,
+			NumMessages:   12,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

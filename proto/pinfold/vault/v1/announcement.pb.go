@@ -20,7 +20,7 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// Announcement is the encrypted content of the vault record `announcement.<id>`. It never changes.
+// Announcement is the encrypted content of the vault record `announcement.<id>`. Only `due` can change.
 type Announcement struct {
 	state                protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Text      string                 `protobuf:"bytes,1,opt,name=text,proto3"`
