@@ -2245,7 +2245,8 @@ export type Reason =
 	| "REASON_TOO_MANY_COMPLAINTS"
 	| "REASON_NOT_CONFIGURED"
 	| "REASON_FINISHED"
-	| "REASON_TRADE_REFUSED";
+	| "REASON_TRADE_REFUSED"
+	| "REASON_ACCOUNT_LIMIT";
 
 export interface RedeemRequest {
 	code: string;

@@ -156,6 +156,9 @@ const (
 	Reason_REASON_FINISHED Reason = 50
 	// A trading command was refused. The metadata `refusal` says why: see `TradingService`.
 	Reason_REASON_TRADE_REFUSED Reason = 51
+	// The account has reached its daily limit for this kind of change, and nothing was changed. Try again after midnight in
+	// the event's time zone.
+	Reason_REASON_ACCOUNT_LIMIT Reason = 52
 )
 
 // Enum value maps for Reason.
@@ -210,6 +213,7 @@ var (
 		49: "REASON_NOT_CONFIGURED",
 		50: "REASON_FINISHED",
 		51: "REASON_TRADE_REFUSED",
+		52: "REASON_ACCOUNT_LIMIT",
 	}
 	Reason_value = map[string]int32{
 		"REASON_UNSPECIFIED":          0,
@@ -261,6 +265,7 @@ var (
 		"REASON_NOT_CONFIGURED":       49,
 		"REASON_FINISHED":             50,
 		"REASON_TRADE_REFUSED":        51,
+		"REASON_ACCOUNT_LIMIT":        52,
 	}
 )
 
@@ -5294,7 +5299,7 @@ const file_pinfold_gateway_v1_gateway_proto_rawDesc = "" +
 	"background\x12\x17\n" +
 	"\amin_seq\x18\x03 \x01(\x04R\x06minSeq\",\n" +
 	"\x18ChooseBackgroundResponse\x12\x10\n" +
-	"\x03seq\x18\x01 \x01(\x04R\x03seq*\xdc\t\n" +
+	"\x03seq\x18\x01 \x01(\x04R\x03seq*\xf6\t\n" +
 	"\x06Reason\x12\x16\n" +
 	"\x12REASON_UNSPECIFIED\x10\x00\x12\x1b\n" +
 	"\x17REASON_UPLOAD_TOO_LARGE\x10\x01\x12\x18\n" +
@@ -5345,7 +5350,8 @@ const file_pinfold_gateway_v1_gateway_proto_rawDesc = "" +
 	"\x1aREASON_TOO_MANY_COMPLAINTS\x100\x12\x19\n" +
 	"\x15REASON_NOT_CONFIGURED\x101\x12\x13\n" +
 	"\x0fREASON_FINISHED\x102\x12\x18\n" +
-	"\x14REASON_TRADE_REFUSED\x103*\x85\x02\n" +
+	"\x14REASON_TRADE_REFUSED\x103\x12\x18\n" +
+	"\x14REASON_ACCOUNT_LIMIT\x104*\x85\x02\n" +
 	"\aActKind\x12\x18\n" +
 	"\x14ACT_KIND_UNSPECIFIED\x10\x00\x12\x11\n" +
 	"\rACT_KIND_PAIR\x10\x01\x12\x13\n" +
