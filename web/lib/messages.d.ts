@@ -936,6 +936,12 @@ export type EventKind =
 	| "EVENT_KIND_PIN"
 	| "EVENT_KIND_TRADING";
 
+export interface EventLink {
+	kind: string;
+	label: string;
+	url: string;
+}
+
 export interface EventSteps {
 	day: string;
 	steps: number;
@@ -1180,6 +1186,8 @@ export interface GetBrandingResponse {
 	colour: string;
 	teams: BrandingTeam[];
 	aliasesOmitted: boolean;
+	links: EventLink[];
+	linksItem?: BrandingItem;
 }
 
 export interface GetCardRequest {
@@ -1264,6 +1272,7 @@ export interface GetLookResponse {
 	accent: string;
 	logo: string;
 	logoHasName: boolean;
+	links: EventLink[];
 }
 
 export interface GetMailSetupRequest {
@@ -2042,6 +2051,7 @@ export interface Overview {
 	lastBackupMs: string;
 	auditMs: string;
 	attention: Attention[];
+	hasPrivacyNotice: boolean;
 }
 
 export interface Pair {

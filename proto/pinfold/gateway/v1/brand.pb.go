@@ -70,6 +70,7 @@ type GetLookResponse struct {
 	xxx_hidden_Accent      string                 `protobuf:"bytes,2,opt,name=accent,proto3"`
 	xxx_hidden_Logo        []byte                 `protobuf:"bytes,3,opt,name=logo,proto3"`
 	xxx_hidden_LogoHasName bool                   `protobuf:"varint,4,opt,name=logo_has_name,json=logoHasName,proto3"`
+	xxx_hidden_Links       *[]*EventLink          `protobuf:"bytes,5,rep,name=links,proto3"`
 	unknownFields          protoimpl.UnknownFields
 	sizeCache              protoimpl.SizeCache
 }
@@ -127,6 +128,15 @@ func (x *GetLookResponse) GetLogoHasName() bool {
 	return false
 }
 
+func (x *GetLookResponse) GetLinks() []*EventLink {
+	if x != nil {
+		if x.xxx_hidden_Links != nil {
+			return *x.xxx_hidden_Links
+		}
+	}
+	return nil
+}
+
 func (x *GetLookResponse) SetName(v string) {
 	x.xxx_hidden_Name = v
 }
@@ -146,6 +156,10 @@ func (x *GetLookResponse) SetLogoHasName(v bool) {
 	x.xxx_hidden_LogoHasName = v
 }
 
+func (x *GetLookResponse) SetLinks(v []*EventLink) {
+	x.xxx_hidden_Links = &v
+}
+
 type GetLookResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -157,6 +171,8 @@ type GetLookResponse_builder struct {
 	Logo []byte
 	// Whether the logo spells out the name. Show it without the name then, and use the name as its alternative text.
 	LogoHasName bool
+	// Up to four links from the organiser. Show them before someone joins.
+	Links []*EventLink
 }
 
 func (b0 GetLookResponse_builder) Build() *GetLookResponse {
@@ -167,6 +183,97 @@ func (b0 GetLookResponse_builder) Build() *GetLookResponse {
 	x.xxx_hidden_Accent = b.Accent
 	x.xxx_hidden_Logo = b.Logo
 	x.xxx_hidden_LogoHasName = b.LogoHasName
+	x.xxx_hidden_Links = &b.Links
+	return m0
+}
+
+// EventLink is a web page that the organiser wants attendees to find.
+type EventLink struct {
+	state            protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Kind  string                 `protobuf:"bytes,1,opt,name=kind,proto3"`
+	xxx_hidden_Label string                 `protobuf:"bytes,2,opt,name=label,proto3"`
+	xxx_hidden_Url   string                 `protobuf:"bytes,3,opt,name=url,proto3"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
+}
+
+func (x *EventLink) Reset() {
+	*x = EventLink{}
+	mi := &file_pinfold_gateway_v1_brand_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EventLink) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EventLink) ProtoMessage() {}
+
+func (x *EventLink) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_brand_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *EventLink) GetKind() string {
+	if x != nil {
+		return x.xxx_hidden_Kind
+	}
+	return ""
+}
+
+func (x *EventLink) GetLabel() string {
+	if x != nil {
+		return x.xxx_hidden_Label
+	}
+	return ""
+}
+
+func (x *EventLink) GetUrl() string {
+	if x != nil {
+		return x.xxx_hidden_Url
+	}
+	return ""
+}
+
+func (x *EventLink) SetKind(v string) {
+	x.xxx_hidden_Kind = v
+}
+
+func (x *EventLink) SetLabel(v string) {
+	x.xxx_hidden_Label = v
+}
+
+func (x *EventLink) SetUrl(v string) {
+	x.xxx_hidden_Url = v
+}
+
+type EventLink_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// `privacy` for the privacy notice, `conduct` for the code of conduct, `programme`, or empty for any other page.
+	// Later releases may add kinds.
+	Kind string
+	// The text to show, of up to 40 characters. If the link has a kind, the gateway sets this to the kind's English name.
+	Label string
+	// The HTTPS address, of up to 2,000 ASCII characters.
+	Url string
+}
+
+func (b0 EventLink_builder) Build() *EventLink {
+	m0 := &EventLink{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Kind = b.Kind
+	x.xxx_hidden_Label = b.Label
+	x.xxx_hidden_Url = b.Url
 	return m0
 }
 
@@ -175,28 +282,35 @@ var File_pinfold_gateway_v1_brand_proto protoreflect.FileDescriptor
 const file_pinfold_gateway_v1_brand_proto_rawDesc = "" +
 	"\n" +
 	"\x1epinfold/gateway/v1/brand.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\"\x10\n" +
-	"\x0eGetLookRequest\"u\n" +
+	"\x0eGetLookRequest\"\xaa\x01\n" +
 	"\x0fGetLookResponse\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
 	"\x06accent\x18\x02 \x01(\tR\x06accent\x12\x12\n" +
 	"\x04logo\x18\x03 \x01(\fR\x04logo\x12\"\n" +
-	"\rlogo_has_name\x18\x04 \x01(\bR\vlogoHasName2i\n" +
+	"\rlogo_has_name\x18\x04 \x01(\bR\vlogoHasName\x123\n" +
+	"\x05links\x18\x05 \x03(\v2\x1d.pinfold.gateway.v1.EventLinkR\x05links\"G\n" +
+	"\tEventLink\x12\x12\n" +
+	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x14\n" +
+	"\x05label\x18\x02 \x01(\tR\x05label\x12\x10\n" +
+	"\x03url\x18\x03 \x01(\tR\x03url2i\n" +
 	"\fBrandService\x12Y\n" +
 	"\aGetLook\x12\".pinfold.gateway.v1.GetLookRequest\x1a#.pinfold.gateway.v1.GetLookResponse\"\x05\xa2\x94%\x01\x01B,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
 
-var file_pinfold_gateway_v1_brand_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
+var file_pinfold_gateway_v1_brand_proto_msgTypes = make([]protoimpl.MessageInfo, 3)
 var file_pinfold_gateway_v1_brand_proto_goTypes = []any{
 	(*GetLookRequest)(nil),  // 0: pinfold.gateway.v1.GetLookRequest
 	(*GetLookResponse)(nil), // 1: pinfold.gateway.v1.GetLookResponse
+	(*EventLink)(nil),       // 2: pinfold.gateway.v1.EventLink
 }
 var file_pinfold_gateway_v1_brand_proto_depIdxs = []int32{
-	0, // 0: pinfold.gateway.v1.BrandService.GetLook:input_type -> pinfold.gateway.v1.GetLookRequest
-	1, // 1: pinfold.gateway.v1.BrandService.GetLook:output_type -> pinfold.gateway.v1.GetLookResponse
-	1, // [1:2] is the sub-list for method output_type
-	0, // [0:1] is the sub-list for method input_type
-	0, // [0:0] is the sub-list for extension type_name
-	0, // [0:0] is the sub-list for extension extendee
-	0, // [0:0] is the sub-list for field type_name
+	2, // 0: pinfold.gateway.v1.GetLookResponse.links:type_name -> pinfold.gateway.v1.EventLink
+	0, // 1: pinfold.gateway.v1.BrandService.GetLook:input_type -> pinfold.gateway.v1.GetLookRequest
+	1, // 2: pinfold.gateway.v1.BrandService.GetLook:output_type -> pinfold.gateway.v1.GetLookResponse
+	2, // [2:3] is the sub-list for method output_type
+	1, // [1:2] is the sub-list for method input_type
+	1, // [1:1] is the sub-list for extension type_name
+	1, // [1:1] is the sub-list for extension extendee
+	0, // [0:1] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_brand_proto_init() }
@@ -210,7 +324,7 @@ func file_pinfold_gateway_v1_brand_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_gateway_v1_brand_proto_rawDesc), len(file_pinfold_gateway_v1_brand_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   2,
+			NumMessages:   3,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -28,8 +28,8 @@ const (
 //
 // BrandService describes how the event presents itself, for apps and printed material.
 type BrandServiceClient interface {
-	// GetLook returns the event's name, accent colour and logo. The name comes from the current rules. The colour and the
-	// logo come from the gateway's `--branding` directory.
+	// GetLook returns the event's name, accent colour, logo and links. The name comes from the current rules. The rest is
+	// saved with BrandingService, or comes from the gateway's `--branding` directory.
 	GetLook(ctx context.Context, in *GetLookRequest, opts ...grpc.CallOption) (*GetLookResponse, error)
 }
 
@@ -57,8 +57,8 @@ func (c *brandServiceClient) GetLook(ctx context.Context, in *GetLookRequest, op
 //
 // BrandService describes how the event presents itself, for apps and printed material.
 type BrandServiceServer interface {
-	// GetLook returns the event's name, accent colour and logo. The name comes from the current rules. The colour and the
-	// logo come from the gateway's `--branding` directory.
+	// GetLook returns the event's name, accent colour, logo and links. The name comes from the current rules. The rest is
+	// saved with BrandingService, or comes from the gateway's `--branding` directory.
 	GetLook(context.Context, *GetLookRequest) (*GetLookResponse, error)
 	mustEmbedUnimplementedBrandServiceServer()
 }

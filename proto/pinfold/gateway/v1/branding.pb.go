@@ -118,6 +118,8 @@ type GetBrandingResponse struct {
 	xxx_hidden_Colour         string                 `protobuf:"bytes,2,opt,name=colour,proto3"`
 	xxx_hidden_Teams          *[]*BrandingTeam       `protobuf:"bytes,3,rep,name=teams,proto3"`
 	xxx_hidden_AliasesOmitted bool                   `protobuf:"varint,4,opt,name=aliases_omitted,json=aliasesOmitted,proto3"`
+	xxx_hidden_Links          *[]*EventLink          `protobuf:"bytes,5,rep,name=links,proto3"`
+	xxx_hidden_LinksItem      *BrandingItem          `protobuf:"bytes,6,opt,name=links_item,json=linksItem,proto3"`
 	unknownFields             protoimpl.UnknownFields
 	sizeCache                 protoimpl.SizeCache
 }
@@ -179,6 +181,22 @@ func (x *GetBrandingResponse) GetAliasesOmitted() bool {
 	return false
 }
 
+func (x *GetBrandingResponse) GetLinks() []*EventLink {
+	if x != nil {
+		if x.xxx_hidden_Links != nil {
+			return *x.xxx_hidden_Links
+		}
+	}
+	return nil
+}
+
+func (x *GetBrandingResponse) GetLinksItem() *BrandingItem {
+	if x != nil {
+		return x.xxx_hidden_LinksItem
+	}
+	return nil
+}
+
 func (x *GetBrandingResponse) SetItems(v []*BrandingItem) {
 	x.xxx_hidden_Items = &v
 }
@@ -195,10 +213,29 @@ func (x *GetBrandingResponse) SetAliasesOmitted(v bool) {
 	x.xxx_hidden_AliasesOmitted = v
 }
 
+func (x *GetBrandingResponse) SetLinks(v []*EventLink) {
+	x.xxx_hidden_Links = &v
+}
+
+func (x *GetBrandingResponse) SetLinksItem(v *BrandingItem) {
+	x.xxx_hidden_LinksItem = v
+}
+
+func (x *GetBrandingResponse) HasLinksItem() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_LinksItem != nil
+}
+
+func (x *GetBrandingResponse) ClearLinksItem() {
+	x.xxx_hidden_LinksItem = nil
+}
+
 type GetBrandingResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The items that have a file or were ever saved, ordered by name. Any other item has version 0.
+	// The items that have a file or were ever saved, ordered by name, except for `links`. Any other item has version 0.
 	Items []*BrandingItem
 	// The colour as `#rrggbb`, or empty for the default.
 	Colour string
@@ -206,6 +243,11 @@ type GetBrandingResponse_builder struct {
 	Teams []*BrandingTeam
 	// Whether the aliases were left out, because the list comes from a file and has more than 1 MiB of text.
 	AliasesOmitted bool
+	// The organiser's links.
+	Links []*EventLink
+	// The source of the item `links`. It is not in `items`, because earlier clients remove the items that they do not
+	// know when they load a set-up.
+	LinksItem *BrandingItem
 }
 
 func (b0 GetBrandingResponse_builder) Build() *GetBrandingResponse {
@@ -216,6 +258,8 @@ func (b0 GetBrandingResponse_builder) Build() *GetBrandingResponse {
 	x.xxx_hidden_Colour = b.Colour
 	x.xxx_hidden_Teams = &b.Teams
 	x.xxx_hidden_AliasesOmitted = b.AliasesOmitted
+	x.xxx_hidden_Links = &b.Links
+	x.xxx_hidden_LinksItem = b.LinksItem
 	return m0
 }
 
@@ -590,6 +634,7 @@ type SaveBrandingRequest_builder struct {
 	// The next part of the value. That is an image file of up to 32 MiB, a colour as text, `true` or `false` for
 	// `logo-has-name`, or up to 1 MiB of teams as a JSON array of objects with the fields of BrandingTeam. A team keeps
 	// the id that it is sent with, so renaming it does not change its pin. A team without an id gets one from its name.
+	// The value of `links` is a JSON array of objects with the fields of EventLink.
 	Data []byte
 }
 
@@ -1028,13 +1073,16 @@ var File_pinfold_gateway_v1_branding_proto protoreflect.FileDescriptor
 
 const file_pinfold_gateway_v1_branding_proto_rawDesc = "" +
 	"\n" +
-	"!pinfold/gateway/v1/branding.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a\x1dpinfold/gateway/v1/list.proto\x1a\x1dpinfold/gateway/v1/team.proto\"\x14\n" +
-	"\x12GetBrandingRequest\"\xc6\x01\n" +
+	"!pinfold/gateway/v1/branding.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a\x1epinfold/gateway/v1/brand.proto\x1a\x1dpinfold/gateway/v1/list.proto\x1a\x1dpinfold/gateway/v1/team.proto\"\x14\n" +
+	"\x12GetBrandingRequest\"\xbc\x02\n" +
 	"\x13GetBrandingResponse\x126\n" +
 	"\x05items\x18\x01 \x03(\v2 .pinfold.gateway.v1.BrandingItemR\x05items\x12\x16\n" +
 	"\x06colour\x18\x02 \x01(\tR\x06colour\x126\n" +
 	"\x05teams\x18\x03 \x03(\v2 .pinfold.gateway.v1.BrandingTeamR\x05teams\x12'\n" +
-	"\x0faliases_omitted\x18\x04 \x01(\bR\x0ealiasesOmitted\"\x9d\x01\n" +
+	"\x0faliases_omitted\x18\x04 \x01(\bR\x0ealiasesOmitted\x123\n" +
+	"\x05links\x18\x05 \x03(\v2\x1d.pinfold.gateway.v1.EventLinkR\x05links\x12?\n" +
+	"\n" +
+	"links_item\x18\x06 \x01(\v2 .pinfold.gateway.v1.BrandingItemR\tlinksItem\"\x9d\x01\n" +
 	"\fBrandingItem\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\x04R\aversion\x12\x14\n" +
@@ -1096,27 +1144,30 @@ var file_pinfold_gateway_v1_branding_proto_goTypes = []any{
 	(*SaveBrandingResponse)(nil), // 6: pinfold.gateway.v1.SaveBrandingResponse
 	(*TeamLoss)(nil),             // 7: pinfold.gateway.v1.TeamLoss
 	(*ColourShades)(nil),         // 8: pinfold.gateway.v1.ColourShades
-	(*ListChoices)(nil),          // 9: pinfold.gateway.v1.ListChoices
-	(*PreviewTeamsResponse)(nil), // 10: pinfold.gateway.v1.PreviewTeamsResponse
+	(*EventLink)(nil),            // 9: pinfold.gateway.v1.EventLink
+	(*ListChoices)(nil),          // 10: pinfold.gateway.v1.ListChoices
+	(*PreviewTeamsResponse)(nil), // 11: pinfold.gateway.v1.PreviewTeamsResponse
 }
 var file_pinfold_gateway_v1_branding_proto_depIdxs = []int32{
 	3,  // 0: pinfold.gateway.v1.GetBrandingResponse.items:type_name -> pinfold.gateway.v1.BrandingItem
 	4,  // 1: pinfold.gateway.v1.GetBrandingResponse.teams:type_name -> pinfold.gateway.v1.BrandingTeam
-	0,  // 2: pinfold.gateway.v1.SaveBrandingRequest.change:type_name -> pinfold.gateway.v1.BrandingChange
-	9,  // 3: pinfold.gateway.v1.SaveBrandingRequest.table:type_name -> pinfold.gateway.v1.ListChoices
-	8,  // 4: pinfold.gateway.v1.SaveBrandingResponse.shades:type_name -> pinfold.gateway.v1.ColourShades
-	4,  // 5: pinfold.gateway.v1.SaveBrandingResponse.teams:type_name -> pinfold.gateway.v1.BrandingTeam
-	10, // 6: pinfold.gateway.v1.SaveBrandingResponse.preview:type_name -> pinfold.gateway.v1.PreviewTeamsResponse
-	7,  // 7: pinfold.gateway.v1.SaveBrandingResponse.losses:type_name -> pinfold.gateway.v1.TeamLoss
-	1,  // 8: pinfold.gateway.v1.BrandingService.GetBranding:input_type -> pinfold.gateway.v1.GetBrandingRequest
-	5,  // 9: pinfold.gateway.v1.BrandingService.SaveBranding:input_type -> pinfold.gateway.v1.SaveBrandingRequest
-	2,  // 10: pinfold.gateway.v1.BrandingService.GetBranding:output_type -> pinfold.gateway.v1.GetBrandingResponse
-	6,  // 11: pinfold.gateway.v1.BrandingService.SaveBranding:output_type -> pinfold.gateway.v1.SaveBrandingResponse
-	10, // [10:12] is the sub-list for method output_type
-	8,  // [8:10] is the sub-list for method input_type
-	8,  // [8:8] is the sub-list for extension type_name
-	8,  // [8:8] is the sub-list for extension extendee
-	0,  // [0:8] is the sub-list for field type_name
+	9,  // 2: pinfold.gateway.v1.GetBrandingResponse.links:type_name -> pinfold.gateway.v1.EventLink
+	3,  // 3: pinfold.gateway.v1.GetBrandingResponse.links_item:type_name -> pinfold.gateway.v1.BrandingItem
+	0,  // 4: pinfold.gateway.v1.SaveBrandingRequest.change:type_name -> pinfold.gateway.v1.BrandingChange
+	10, // 5: pinfold.gateway.v1.SaveBrandingRequest.table:type_name -> pinfold.gateway.v1.ListChoices
+	8,  // 6: pinfold.gateway.v1.SaveBrandingResponse.shades:type_name -> pinfold.gateway.v1.ColourShades
+	4,  // 7: pinfold.gateway.v1.SaveBrandingResponse.teams:type_name -> pinfold.gateway.v1.BrandingTeam
+	11, // 8: pinfold.gateway.v1.SaveBrandingResponse.preview:type_name -> pinfold.gateway.v1.PreviewTeamsResponse
+	7,  // 9: pinfold.gateway.v1.SaveBrandingResponse.losses:type_name -> pinfold.gateway.v1.TeamLoss
+	1,  // 10: pinfold.gateway.v1.BrandingService.GetBranding:input_type -> pinfold.gateway.v1.GetBrandingRequest
+	5,  // 11: pinfold.gateway.v1.BrandingService.SaveBranding:input_type -> pinfold.gateway.v1.SaveBrandingRequest
+	2,  // 12: pinfold.gateway.v1.BrandingService.GetBranding:output_type -> pinfold.gateway.v1.GetBrandingResponse
+	6,  // 13: pinfold.gateway.v1.BrandingService.SaveBranding:output_type -> pinfold.gateway.v1.SaveBrandingResponse
+	12, // [12:14] is the sub-list for method output_type
+	10, // [10:12] is the sub-list for method input_type
+	10, // [10:10] is the sub-list for extension type_name
+	10, // [10:10] is the sub-list for extension extendee
+	0,  // [0:10] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_branding_proto_init() }
@@ -1124,6 +1175,7 @@ func file_pinfold_gateway_v1_branding_proto_init() {
 	if File_pinfold_gateway_v1_branding_proto != nil {
 		return
 	}
+	file_pinfold_gateway_v1_brand_proto_init()
 	file_pinfold_gateway_v1_list_proto_init()
 	file_pinfold_gateway_v1_team_proto_init()
 	type x struct{}

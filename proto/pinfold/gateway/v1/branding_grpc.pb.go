@@ -27,18 +27,19 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// BrandingService lets an organiser save the event's logo, colour, pictures and teams. Each is an item with a name:
-// `logo`, `logo-has-name`, `colour`, `teams`, `picture/ID` for a background, `team/ID` for a team's picture, or
+// BrandingService lets an organiser save the event's logo, colour, links, pictures and teams. Each is a named item:
+// `logo`, `logo-has-name`, `colour`, `links`, `teams`, `picture/ID` for a background, `team/ID` for a team's picture, or
 // `edition/ID` for a trading pin's. A saved item overrides its file in the branding directory until it is reset.
 type BrandingServiceClient interface {
-	// GetBranding returns the colour and the teams in effect, and the source of each item. It is cheap enough to poll.
+	// GetBranding returns the colour, links and teams in effect, and the source of each item. It is cheap enough to poll.
 	// `/web/brand.json` has the addresses of the images.
 	GetBranding(ctx context.Context, in *GetBrandingRequest, opts ...grpc.CallOption) (*GetBrandingResponse, error)
 	// SaveBranding converts and saves one item. The first message has the settings, and any message may have a part of the
 	// data. The call is idempotent. It fails with `STALE` if the item has another version and another value, and with
 	// `UPLOAD_TOO_LARGE` if all saved items together would exceed 32 MiB. If one team of a list is invalid, the error's
 	// metadata `team` has its index, and `problem` is `no_name`, `long_name` or `taken`. With `taken`, `other` has the
-	// name of the other team.
+	// name of the other team. If one link is invalid, `link` has its index, and `problem` is `too_many`, `kind`, `label`,
+	// `not_https`, `credentials`, `address` or `long_address`.
 	SaveBranding(ctx context.Context, opts ...grpc.CallOption) (grpc.ClientStreamingClient[SaveBrandingRequest, SaveBrandingResponse], error)
 }
 
@@ -77,18 +78,19 @@ type BrandingService_SaveBrandingClient = grpc.ClientStreamingClient[SaveBrandin
 // All implementations must embed UnimplementedBrandingServiceServer
 // for forward compatibility.
 //
-// BrandingService lets an organiser save the event's logo, colour, pictures and teams. Each is an item with a name:
-// `logo`, `logo-has-name`, `colour`, `teams`, `picture/ID` for a background, `team/ID` for a team's picture, or
+// BrandingService lets an organiser save the event's logo, colour, links, pictures and teams. Each is a named item:
+// `logo`, `logo-has-name`, `colour`, `links`, `teams`, `picture/ID` for a background, `team/ID` for a team's picture, or
 // `edition/ID` for a trading pin's. A saved item overrides its file in the branding directory until it is reset.
 type BrandingServiceServer interface {
-	// GetBranding returns the colour and the teams in effect, and the source of each item. It is cheap enough to poll.
+	// GetBranding returns the colour, links and teams in effect, and the source of each item. It is cheap enough to poll.
 	// `/web/brand.json` has the addresses of the images.
 	GetBranding(context.Context, *GetBrandingRequest) (*GetBrandingResponse, error)
 	// SaveBranding converts and saves one item. The first message has the settings, and any message may have a part of the
 	// data. The call is idempotent. It fails with `STALE` if the item has another version and another value, and with
 	// `UPLOAD_TOO_LARGE` if all saved items together would exceed 32 MiB. If one team of a list is invalid, the error's
 	// metadata `team` has its index, and `problem` is `no_name`, `long_name` or `taken`. With `taken`, `other` has the
-	// name of the other team.
+	// name of the other team. If one link is invalid, `link` has its index, and `problem` is `too_many`, `kind`, `label`,
+	// `not_https`, `credentials`, `address` or `long_address`.
 	SaveBranding(grpc.ClientStreamingServer[SaveBrandingRequest, SaveBrandingResponse]) error
 	mustEmbedUnimplementedBrandingServiceServer()
 }

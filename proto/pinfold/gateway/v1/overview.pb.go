@@ -66,29 +66,30 @@ func (b0 GetOverviewRequest_builder) Build() *GetOverviewRequest {
 
 // Overview is the state of an event. Times are in milliseconds since the Unix epoch, and 0 if there is none.
 type Overview struct {
-	state                     protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Lifecycle      *Lifecycle             `protobuf:"bytes,1,opt,name=lifecycle,proto3"`
-	xxx_hidden_Invited        uint32                 `protobuf:"varint,2,opt,name=invited,proto3"`
-	xxx_hidden_Mailed         uint32                 `protobuf:"varint,3,opt,name=mailed,proto3"`
-	xxx_hidden_Joined         uint32                 `protobuf:"varint,4,opt,name=joined,proto3"`
-	xxx_hidden_Met            int32                  `protobuf:"varint,5,opt,name=met,proto3"`
-	xxx_hidden_NotJoined      uint32                 `protobuf:"varint,6,opt,name=not_joined,json=notJoined,proto3"`
-	xxx_hidden_Unsent         uint32                 `protobuf:"varint,7,opt,name=unsent,proto3"`
-	xxx_hidden_Remindable     uint32                 `protobuf:"varint,8,opt,name=remindable,proto3"`
-	xxx_hidden_LastMailedMs   int64                  `protobuf:"varint,9,opt,name=last_mailed_ms,json=lastMailedMs,proto3"`
-	xxx_hidden_MailConfigured bool                   `protobuf:"varint,10,opt,name=mail_configured,json=mailConfigured,proto3"`
-	xxx_hidden_Mailing        bool                   `protobuf:"varint,11,opt,name=mailing,proto3"`
-	xxx_hidden_HasLook        bool                   `protobuf:"varint,12,opt,name=has_look,json=hasLook,proto3"`
-	xxx_hidden_Organisers     uint32                 `protobuf:"varint,13,opt,name=organisers,proto3"`
-	xxx_hidden_Desks          uint32                 `protobuf:"varint,14,opt,name=desks,proto3"`
-	xxx_hidden_Poster         bool                   `protobuf:"varint,15,opt,name=poster,proto3"`
-	xxx_hidden_PosterPlaces   uint32                 `protobuf:"varint,16,opt,name=poster_places,json=posterPlaces,proto3"`
-	xxx_hidden_WalkInPlaces   uint32                 `protobuf:"varint,17,opt,name=walk_in_places,json=walkInPlaces,proto3"`
-	xxx_hidden_LastBackupMs   int64                  `protobuf:"varint,18,opt,name=last_backup_ms,json=lastBackupMs,proto3"`
-	xxx_hidden_AuditMs        int64                  `protobuf:"varint,19,opt,name=audit_ms,json=auditMs,proto3"`
-	xxx_hidden_Attention      *[]*Attention          `protobuf:"bytes,20,rep,name=attention,proto3"`
-	unknownFields             protoimpl.UnknownFields
-	sizeCache                 protoimpl.SizeCache
+	state                       protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Lifecycle        *Lifecycle             `protobuf:"bytes,1,opt,name=lifecycle,proto3"`
+	xxx_hidden_Invited          uint32                 `protobuf:"varint,2,opt,name=invited,proto3"`
+	xxx_hidden_Mailed           uint32                 `protobuf:"varint,3,opt,name=mailed,proto3"`
+	xxx_hidden_Joined           uint32                 `protobuf:"varint,4,opt,name=joined,proto3"`
+	xxx_hidden_Met              int32                  `protobuf:"varint,5,opt,name=met,proto3"`
+	xxx_hidden_NotJoined        uint32                 `protobuf:"varint,6,opt,name=not_joined,json=notJoined,proto3"`
+	xxx_hidden_Unsent           uint32                 `protobuf:"varint,7,opt,name=unsent,proto3"`
+	xxx_hidden_Remindable       uint32                 `protobuf:"varint,8,opt,name=remindable,proto3"`
+	xxx_hidden_LastMailedMs     int64                  `protobuf:"varint,9,opt,name=last_mailed_ms,json=lastMailedMs,proto3"`
+	xxx_hidden_MailConfigured   bool                   `protobuf:"varint,10,opt,name=mail_configured,json=mailConfigured,proto3"`
+	xxx_hidden_Mailing          bool                   `protobuf:"varint,11,opt,name=mailing,proto3"`
+	xxx_hidden_HasLook          bool                   `protobuf:"varint,12,opt,name=has_look,json=hasLook,proto3"`
+	xxx_hidden_Organisers       uint32                 `protobuf:"varint,13,opt,name=organisers,proto3"`
+	xxx_hidden_Desks            uint32                 `protobuf:"varint,14,opt,name=desks,proto3"`
+	xxx_hidden_Poster           bool                   `protobuf:"varint,15,opt,name=poster,proto3"`
+	xxx_hidden_PosterPlaces     uint32                 `protobuf:"varint,16,opt,name=poster_places,json=posterPlaces,proto3"`
+	xxx_hidden_WalkInPlaces     uint32                 `protobuf:"varint,17,opt,name=walk_in_places,json=walkInPlaces,proto3"`
+	xxx_hidden_LastBackupMs     int64                  `protobuf:"varint,18,opt,name=last_backup_ms,json=lastBackupMs,proto3"`
+	xxx_hidden_AuditMs          int64                  `protobuf:"varint,19,opt,name=audit_ms,json=auditMs,proto3"`
+	xxx_hidden_Attention        *[]*Attention          `protobuf:"bytes,20,rep,name=attention,proto3"`
+	xxx_hidden_HasPrivacyNotice bool                   `protobuf:"varint,21,opt,name=has_privacy_notice,json=hasPrivacyNotice,proto3"`
+	unknownFields               protoimpl.UnknownFields
+	sizeCache                   protoimpl.SizeCache
 }
 
 func (x *Overview) Reset() {
@@ -258,6 +259,13 @@ func (x *Overview) GetAttention() []*Attention {
 	return nil
 }
 
+func (x *Overview) GetHasPrivacyNotice() bool {
+	if x != nil {
+		return x.xxx_hidden_HasPrivacyNotice
+	}
+	return false
+}
+
 func (x *Overview) SetLifecycle(v *Lifecycle) {
 	x.xxx_hidden_Lifecycle = v
 }
@@ -338,6 +346,10 @@ func (x *Overview) SetAttention(v []*Attention) {
 	x.xxx_hidden_Attention = &v
 }
 
+func (x *Overview) SetHasPrivacyNotice(v bool) {
+	x.xxx_hidden_HasPrivacyNotice = v
+}
+
 func (x *Overview) HasLifecycle() bool {
 	if x == nil {
 		return false
@@ -392,6 +404,8 @@ type Overview_builder struct {
 	AuditMs int64
 	// The problems, most urgent first.
 	Attention []*Attention
+	// Whether the organiser's links include a privacy notice.
+	HasPrivacyNotice bool
 }
 
 func (b0 Overview_builder) Build() *Overview {
@@ -418,6 +432,7 @@ func (b0 Overview_builder) Build() *Overview {
 	x.xxx_hidden_LastBackupMs = b.LastBackupMs
 	x.xxx_hidden_AuditMs = b.AuditMs
 	x.xxx_hidden_Attention = &b.Attention
+	x.xxx_hidden_HasPrivacyNotice = b.HasPrivacyNotice
 	return m0
 }
 
@@ -509,7 +524,7 @@ var File_pinfold_gateway_v1_overview_proto protoreflect.FileDescriptor
 const file_pinfold_gateway_v1_overview_proto_rawDesc = "" +
 	"\n" +
 	"!pinfold/gateway/v1/overview.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a\x1fpinfold/gateway/v1/result.proto\"\x14\n" +
-	"\x12GetOverviewRequest\"\x95\x05\n" +
+	"\x12GetOverviewRequest\"\xc3\x05\n" +
 	"\bOverview\x12;\n" +
 	"\tlifecycle\x18\x01 \x01(\v2\x1d.pinfold.gateway.v1.LifecycleR\tlifecycle\x12\x18\n" +
 	"\ainvited\x18\x02 \x01(\rR\ainvited\x12\x16\n" +
@@ -536,7 +551,8 @@ const file_pinfold_gateway_v1_overview_proto_rawDesc = "" +
 	"\x0ewalk_in_places\x18\x11 \x01(\rR\fwalkInPlaces\x12$\n" +
 	"\x0elast_backup_ms\x18\x12 \x01(\x03R\flastBackupMs\x12\x19\n" +
 	"\baudit_ms\x18\x13 \x01(\x03R\aauditMs\x12;\n" +
-	"\tattention\x18\x14 \x03(\v2\x1d.pinfold.gateway.v1.AttentionR\tattention\"5\n" +
+	"\tattention\x18\x14 \x03(\v2\x1d.pinfold.gateway.v1.AttentionR\tattention\x12,\n" +
+	"\x12has_privacy_notice\x18\x15 \x01(\bR\x10hasPrivacyNotice\"5\n" +
 	"\tAttention\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\tR\x04code\x12\x14\n" +
 	"\x05count\x18\x02 \x01(\rR\x05count2m\n" +
