@@ -2899,6 +2899,7 @@ export interface UsedColumn {
 
 export interface VisitPlaceRequest {
 	code: string;
+	scannedMs: string;
 }
 
 export interface VisitPlaceResponse {

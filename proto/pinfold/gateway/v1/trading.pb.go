@@ -828,10 +828,11 @@ func (b0 OpenPackResponse_builder) Build() *OpenPackResponse {
 }
 
 type VisitPlaceRequest struct {
-	state           protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Code string                 `protobuf:"bytes,1,opt,name=code,proto3"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	state                protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Code      string                 `protobuf:"bytes,1,opt,name=code,proto3"`
+	xxx_hidden_ScannedMs int64                  `protobuf:"varint,2,opt,name=scanned_ms,json=scannedMs,proto3"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
 }
 
 func (x *VisitPlaceRequest) Reset() {
@@ -866,8 +867,19 @@ func (x *VisitPlaceRequest) GetCode() string {
 	return ""
 }
 
+func (x *VisitPlaceRequest) GetScannedMs() int64 {
+	if x != nil {
+		return x.xxx_hidden_ScannedMs
+	}
+	return 0
+}
+
 func (x *VisitPlaceRequest) SetCode(v string) {
 	x.xxx_hidden_Code = v
+}
+
+func (x *VisitPlaceRequest) SetScannedMs(v int64) {
+	x.xxx_hidden_ScannedMs = v
 }
 
 type VisitPlaceRequest_builder struct {
@@ -875,6 +887,10 @@ type VisitPlaceRequest_builder struct {
 
 	// The code from the sign, whose link is `PUBLIC_URL/#place=CODE`. Case, spaces and hyphens do not matter.
 	Code string
+	// When a sign was scanned offline, by the gateway's clock, in milliseconds since the Unix epoch. The visit counts for
+	// that day, and a scan from before closing is accepted until the grace period ends. The time is ignored if it is in the
+	// future, over 48 hours ago, or not on one of the place's days.
+	ScannedMs int64
 }
 
 func (b0 VisitPlaceRequest_builder) Build() *VisitPlaceRequest {
@@ -882,6 +898,7 @@ func (b0 VisitPlaceRequest_builder) Build() *VisitPlaceRequest {
 	b, x := &b0, m0
 	_, _ = b, x
 	x.xxx_hidden_Code = b.Code
+	x.xxx_hidden_ScannedMs = b.ScannedMs
 	return m0
 }
 
@@ -1187,9 +1204,11 @@ const file_pinfold_gateway_v1_trading_proto_rawDesc = "" +
 	"\x0fOpenPackRequest\x12\x12\n" +
 	"\x04pack\x18\x01 \x01(\rR\x04pack\"@\n" +
 	"\x10OpenPackResponse\x12,\n" +
-	"\x06copies\x18\x01 \x03(\v2\x14.pinfold.log.v1.CopyR\x06copies\"'\n" +
+	"\x06copies\x18\x01 \x03(\v2\x14.pinfold.log.v1.CopyR\x06copies\"F\n" +
 	"\x11VisitPlaceRequest\x12\x12\n" +
-	"\x04code\x18\x01 \x01(\tR\x04code\"\\\n" +
+	"\x04code\x18\x01 \x01(\tR\x04code\x12\x1d\n" +
+	"\n" +
+	"scanned_ms\x18\x02 \x01(\x03R\tscannedMs\"\\\n" +
 	"\x12VisitPlaceResponse\x12\x18\n" +
 	"\aedition\x18\x01 \x01(\rR\aedition\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\rR\x06number\x12\x14\n" +
