@@ -47,6 +47,9 @@ async function readSetup(file) {
 	return setup;
 }
 
+/** The file has no codes, because whoever has a code can use it. */
+const printAgain = () => callout("warning", h("p", {}, words.setup.printAgain));
+
 /** @param {unknown} error */
 function explain(error) {
 	if (!(error instanceof Refused) || error.passes) return [describeError(error)];
@@ -60,6 +63,7 @@ export function setupCard(board, isEdited) {
 	const action = new Action();
 	/** The progress of the action. @type {{ text: string, part?: number }} */
 	let step = { text: "" };
+	let hasLoaded = false;
 
 	/** @param {string} text @param {number} [part] */
 	function showStep(text, part) {
@@ -103,6 +107,7 @@ export function setupCard(board, isEdited) {
 				h("input", { type: "checkbox", ...bind(takeName, checked => takeName = checked) }),
 				words.setup.takeName({ name: rules.name })),
 			losses.length > 0 && callout("warning", losses.map(text => h("p", {}, text))),
+			printAgain(),
 			pins?.review,
 			reviewOf(plan),
 		];
@@ -120,6 +125,7 @@ export function setupCard(board, isEdited) {
 		await importMail(board, mail ?? undefined);
 		saveDraft(games, unfinished, undefined);
 		await refreshBrand();
+		hasLoaded = true;
 		announce(words.setup.loaded);
 	}
 
@@ -134,6 +140,7 @@ export function setupCard(board, isEdited) {
 		const interrupted = !action.busy && loadDraft(games, unfinished);
 		return card(words.setup.title,
 			interrupted && callout("warning", h("p", {}, words.setup.interrupted({ file: interrupted }))),
+			hasLoaded && printAgain(),
 			actions(
 				button(words.setup.download, { action, run: download }),
 				button(words.setup.load, { action, run: () => find("#setup-file").click() }),
