@@ -30,7 +30,7 @@ func (v *Vault) addFailing(r *vaultv1.Gateway) {
 func (v *Vault) Failing() []job.Problem {
 	var codes []string
 	for key, e := range v.All(gatewayPrefix) {
-		if r, err := decodeGateway(key, e); err == nil && time.Now().UnixMilli() < r.GetFailingUntil() {
+		if r, err := decodeGateway(key, e); err == nil && Unexpired(r.GetFailingUntil()) {
 			codes = append(codes, r.GetFailing()...)
 		}
 	}

@@ -2,7 +2,6 @@ package vault_test
 
 import (
 	"bytes"
-	"math"
 	"testing"
 	"time"
 
@@ -23,7 +22,10 @@ func TestReleasedLeases(t *testing.T) {
 			want(t, "marshal", err, nil)
 			return value
 		}
-		raw(t, nc, key, nil, released("old", math.MaxInt64))
+		raw(t, nc, key, nil, released("old", time.Now().AddDate(1, 0, 0).UnixMilli()))
+		want(t, "a lease from a wrong clock", lease.Acquire(ctx, g.Vault, "new", time.Hour), nil)
+
+		raw(t, nc, key, nil, released("old", time.Now().Add(time.Hour).UnixMilli()))
 		want(t, "release by another holder", lease.Release(ctx, g.Vault, "new"), nil)
 		want(t, "a held lease", lease.Acquire(ctx, g.Vault, "new", time.Hour), jobstore.ErrBusy)
 

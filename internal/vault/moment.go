@@ -20,6 +20,13 @@ func (m moment) since(then moment) time.Duration {
 
 func (m moment) add(d time.Duration) moment { return moment{m.monotonic + d, m.wall + d} }
 
+// Unexpired reports whether a stored short-lived deadline, in Unix milliseconds, is still ahead. A deadline that is over a day ahead came
+// from a wrong clock, and counts as expired.
+func Unexpired(deadline int64) bool {
+	left := time.Until(time.UnixMilli(deadline))
+	return left > 0 && left <= 24*time.Hour
+}
+
 // Stopwatch starts a timer, and returns a function that reports the elapsed time. Unlike [time.Since], that function also counts the time
 // during which the machine was suspended.
 func (v *Vault) Stopwatch() (elapsed func() time.Duration) {

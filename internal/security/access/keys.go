@@ -87,8 +87,17 @@ func (ks keys) current(now time.Time) int {
 }
 
 // turn returns the keys with a new one, and without those that nothing needs any more. Where the newest has not settled yet,
-// nothing changes.
+// nothing changes. If a wrong clock dated the newest over a day ahead, it only corrects the dates, so that later calls rotate again.
 func (ks keys) turn(now time.Time) (turned keys, changed bool) {
+	if ks[len(ks)-1].made.Sub(now) > 24*time.Hour {
+		for _, k := range ks {
+			if k.made.After(now) {
+				k.made = now.UTC().Truncate(time.Second)
+			}
+			turned = append(turned, k)
+		}
+		return turned, true
+	}
 	if now.Before(ks[len(ks)-1].made.Add(settle)) {
 		return ks, false
 	}

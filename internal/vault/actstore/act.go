@@ -225,6 +225,24 @@ func Finish(ctx context.Context, v *vault.Vault, id ActID) error {
 	return err
 }
 
+// Reschedule gives a new due time to the waiting acts that are due after the limit. It may fail with [vault.ErrRetry].
+func Reschedule(ctx context.Context, v *vault.Vault, limit, due fact.UnixMilli) error {
+	for _, a := range actsThat(v, func(a Act) bool { return a.State == ActWaiting && a.Due > limit }) {
+		_, err := v.Update(ctx, Key(a.ID), func(value []byte) ([]byte, error) {
+			_, r, err := Decode(Key(a.ID), value)
+			if err != nil {
+				return nil, err
+			}
+			r.SetDue(int64(due))
+			return proto.Marshal(r)
+		})
+		if err != nil && !errors.Is(err, vault.ErrEnded) {
+			return err
+		}
+	}
+	return nil
+}
+
 // decide updates the state of the act to the one that next returns.
 func decide(ctx context.Context, v *vault.Vault, id ActID, next func(Act) (ActState, error)) (a Act, revision uint64, err error) {
 	key := Key(id)

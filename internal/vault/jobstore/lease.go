@@ -91,7 +91,7 @@ func (l Lease) Progress(v *vault.Vault) (done, total uint64, running bool) {
 // Revision returns a number that changes with every write of the lease.
 func (l Lease) Revision(v *vault.Vault) uint64 { return v.Get(string(l)).Revision }
 
-func isHeld(r *vaultv1.Job) bool { return r.GetUntil() > time.Now().UnixMilli() }
+func isHeld(r *vaultv1.Job) bool { return vault.Unexpired(r.GetUntil()) }
 
 func decode(e vault.Entry) *vaultv1.Job {
 	r := &vaultv1.Job{}

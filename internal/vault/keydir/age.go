@@ -31,9 +31,10 @@ func RotationOverdue(folder string) bool {
 }
 
 // Age returns the age of the oldest daily key in the directory, by its file's modification time. It fails if the directory has no keys.
+// A time in the future counts like one in the past, so that a key from a wrong clock is still rotated.
 func Age(folder string) (time.Duration, error) {
 	made, err := keyMade(folder, slices.Min[[]uint32])
-	return time.Since(made), err
+	return time.Since(made).Abs(), err
 }
 
 // NewestCreated returns when the newest daily key in the directory was created, by its file's modification time. It fails if the directory

@@ -13,7 +13,14 @@ func TestOldKeysTurn(t *testing.T) {
 	if err := access.MakeFolder(folder, now); err != nil {
 		t.Fatal(err)
 	}
-	for _, tt := range []struct{ after, made time.Duration }{{23 * time.Hour, 0}, {25 * time.Hour, 25 * time.Hour}, {26 * time.Hour, 25 * time.Hour}} {
+	for _, tt := range []struct{ after, made time.Duration }{
+		{23 * time.Hour, 0},
+		{25 * time.Hour, 25 * time.Hour},
+		{26 * time.Hour, 25 * time.Hour},
+		{9000 * time.Hour, 9000 * time.Hour}, // a wrong clock
+		{27 * time.Hour, 27 * time.Hour},
+		{52 * time.Hour, 52 * time.Hour},
+	} {
 		if err := turnOldKeys(folder, now.Add(tt.after)); err != nil {
 			t.Fatal(err)
 		}

@@ -179,11 +179,18 @@ func (g *Gateway) Log() eventlog.Log {
 	return log
 }
 
-// Advance moves the clock of all gateways forward. Tokens expire as usual, except that of Desk. Timers and rate limits keep real time.
+// Advance moves the clock of all gateways. Tokens expire as usual, except that of Desk. Timers and rate limits keep real time.
 func (g *Gateway) Advance(d time.Duration) {
 	g.T.Helper()
 	g.shared.ahead.Add(int64(d))
 	eventtest.NoError(g.T, g.shared.renewToken())
+}
+
+// ConfirmClock sets the log's time to the gateways' clock, or to the real time if that is earlier.
+func (g *Gateway) ConfirmClock() {
+	g.T.Helper()
+	_, _, err := g.OperatorWith(g.T, "direct").CorrectTime(g.T.Context(), fact.UnixMilli(g.Now().UnixMilli()))
+	g.Must(err)
 }
 
 func (s *shared) renewToken() error {

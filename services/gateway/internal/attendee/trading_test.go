@@ -470,7 +470,8 @@ func TestTradingDays(t *testing.T) {
 	g.Enrol(t, people...)
 	g.Befriend(t, people[0], people[1]) // too early to earn a pack
 	inTokyo := time.Duration(g.Now().UnixNano()) + 9*time.Hour
-	g.Advance(day - (inTokyo+5*time.Minute)%day) // to 23:55
+	g.Advance(-inTokyo%day - 5*time.Minute) // to 23:55 yesterday, because the log's time cannot follow into the future
+	g.ConfirmClock()
 	ann := eventtest.AppOf(t, people[0]).Trader()
 	_, err := ann.TryPack(1)
 	eventtest.WantTradeRefused(t, "before trading", err, fact.TradeOff)
@@ -497,10 +498,8 @@ func TestTradingDays(t *testing.T) {
 	yesterday := await("the limit", 2, 0, "")
 	wantLimit("a second pack", 2)
 
-	// A change of the log's date wakes the streams. The log's time cannot follow the gateway into the future, so it moves back instead.
 	g.Advance(6 * time.Minute)
-	_, _, err = g.OperatorWith(t, "direct").CorrectTime(t.Context(), client.Now().Add(-2*day))
-	g.Must(err)
+	g.ConfirmClock() // a change of the log's date wakes the streams
 	today := await("a new day", 2, 1, yesterday)
 	second := ann.Pack(2)
 	for _, quarters := range []int8{0, 36} {

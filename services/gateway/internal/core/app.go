@@ -79,7 +79,6 @@ func (a *App) Connect(end eventlog.Position, brandingDir string, mail mailing.Fl
 	a.Committer = commit.NewCommitter(a.Health, a.Logger)
 	a.Roster = commit.NewFencedWriter(a.Health, a.Runner, fact.Roster, a.Logger)
 	a.Clock = commit.NewFencedWriter(a.Health, a.Runner, fact.Clock, a.Logger)
-	a.Timekeeper = clock.New(clock.Options{Now: a.Now, Logger: a.Logger, Runner: a.Runner, Writer: a.Clock, Start: end.Seq})
 	a.Hub = watch.NewHub(a.Log, end, a.Runner, a.localTime, a.Logger)
 	a.Hub.OnRead = a.Committer.Observe
 	if a.Auth != nil {
@@ -91,6 +90,7 @@ func (a *App) Connect(end eventlog.Position, brandingDir string, mail mailing.Fl
 		a.Brand.Follow(BrandStore{Vault: a.Vault})
 		a.Vault.OnChange(a.Hub.Updates.VaultChanged)
 	}
+	a.Timekeeper = clock.New(clock.Options{Now: a.Now, Logger: a.Logger, Runner: a.Runner, Writer: a.Clock, Start: end.Seq, Vault: a.Vault})
 	a.Withdrawals = withdrawal.New(withdrawal.Options{Epoch: a.Epoch, Now: a.Now, Barrier: a.Barrier, Roster: a.Roster, Vault: a.Vault})
 	a.Codes = auth.NewCodes(a.Vault, a.Callers, a.Now)
 	a.Origins = pinorigin.NewFinder(a.Log, a.Barrier, a.Registration)

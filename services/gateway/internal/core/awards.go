@@ -4,11 +4,13 @@ import (
 	"context"
 
 	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/roster"
 	"pinfold/internal/domain/rules"
 	"pinfold/internal/storage/view"
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/core/backend"
+	"pinfold/services/gateway/internal/core/clock"
 )
 
 // Names holds the display names in the rules in force. It must not be modified.
@@ -38,13 +40,16 @@ func (a *App) Names() (*Names, error) {
 	return names, err
 }
 
-// Today returns the local day by this gateway's clock.
+// Today returns the local day by this gateway's clock. It uses the log's time if that is over a day earlier, so that a wrong clock issues
+// no future series.
 func (a *App) Today() (fact.Day, error) {
 	names, err := a.Names()
 	if err != nil || len(names.Zone) == 0 { // a new log has no rules yet
 		return 0, err
 	}
-	return rules.DayAt(names.Zone, a.Now()), nil
+	var log fact.UnixMilli
+	err = a.Runner.Query(func(_ fact.Seq, r view.Reader) error { log = roster.Now(r); return nil })
+	return rules.DayAt(names.Zone, clock.Compare(a.Now(), log).Reached), err
 }
 
 func (a *App) localTime(ctx context.Context, minSeq fact.Seq) (backend.LocalTime, error) {

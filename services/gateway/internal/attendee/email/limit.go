@@ -40,6 +40,9 @@ type addressLimit struct {
 func (l *addressLimit) take(now fact.UnixMilli) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if l.full > now.Add(24*time.Hour) { // the clock was set back
+		l.full = now
+	}
 	next := max(l.full, now).Add(addressEvery)
 	if next > now.Add(addressBurst*addressEvery) {
 		return false

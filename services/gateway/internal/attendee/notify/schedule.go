@@ -185,7 +185,7 @@ func (s *schedule) work(ctx context.Context) (more bool, err error) {
 		return false, nil
 	}
 	ready := s.ready()
-	if len(ready) == 0 {
+	if len(ready) == 0 || s.Timekeeper.Check().Jumped {
 		return false, nil
 	}
 	claim, err := jobstore.AttendeeMail.Claim(ctx, s.Vault)

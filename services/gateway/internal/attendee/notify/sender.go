@@ -46,7 +46,7 @@ func (r recipient) grant(k kind) []byte {
 
 // plan says what to do about a task. The zero value drops it.
 type plan struct {
-	notBefore fact.UnixMilli  // the task waits for a daily limit
+	notBefore fact.UnixMilli  // the task waits for a daily limit, or for a trusted clock
 	content   *mailer.Content // nil if there is nothing to send
 	id        string          // distinguishes the recipient's messages of one kind
 	// These record an accepted message, and a check that ends without one. They must be idempotent.
@@ -142,6 +142,9 @@ func (s *sender) plan(ctx context.Context, t *task) (r recipient, p plan, err er
 		p, err = s.planNotice(ctx, r, life)
 	} else {
 		p, err = s.planContacts(ctx, r, life)
+	}
+	if s.Timekeeper.Check().Jumped { // since the turn began
+		return r, plan{notBefore: s.Now()}, nil
 	}
 	return r, p, err
 }

@@ -55,7 +55,7 @@ func (h *Handler) runAnnouncements(ctx context.Context) {
 	var feed announcementstore.Feed
 	var last *announced
 	for more := true; more; more = retry.Sleep(ctx, announcementInterval) {
-		switch list, err := feed.Due(h.Vault, h.Now()); {
+		switch list, err := feed.Due(h.Vault, h.Timekeeper.Check().Reached); {
 		case err != nil:
 			h.announced.Store(nil)
 		case last != nil && slices.Equal(list, last.list):

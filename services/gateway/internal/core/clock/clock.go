@@ -1,5 +1,5 @@
 // Package clock periodically appends the current time to the log, as TimePassed facts. Folds never read a clock, so they learn the time
-// from these facts.
+// from these facts. The package also decides whether scheduled work may trust the clock.
 package clock
 
 import (
@@ -16,7 +16,7 @@ import (
 	"pinfold/internal/domain/roster"
 	"pinfold/internal/platform/job"
 	"pinfold/internal/storage/fold"
-	"pinfold/internal/storage/view"
+	"pinfold/internal/vault"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/core/commit"
 )
@@ -31,6 +31,7 @@ type Options struct {
 	Runner *fold.Runner
 	Writer *commit.FencedWriter // for the clock family
 	Start  fact.Seq             // the log's last sequence when the gateway started
+	Vault  *vault.Vault         // nil in a simulation
 }
 
 // Keeper writes TimePassed facts from this machine's clock, and guards the log against a clock that jumps ahead.
@@ -75,17 +76,17 @@ func (k *Keeper) Run(ctx context.Context) error {
 func (k *Keeper) claimTime(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, Interval/4)
 	defer cancel()
-	var folds fact.UnixMilli
-	var corrected fact.Seq
-	if err := k.Runner.Query(func(_ fact.Seq, r view.Reader) error {
-		folds, corrected = roster.Now(r), gateway.LastCorrection(r)
-		return nil
-	}); err != nil {
+	log, err := k.readLog()
+	if err != nil {
 		return err
 	}
-	claim, last := k.next(folds, corrected)
+	claim, last := k.next(log.time, log.corrected)
+	// The log must not jump without the mark. Any other failure is left to the next tick.
+	if err := k.updateMark(ctx, max(claim, k.Now()), log); err != nil && farAhead(claim, log.time) {
+		return fmt.Errorf("record the clock's jump: %w", err)
+	}
 	_, written, err := k.Writer.Write(ctx, func(r kv.Reader) ([]fact.Fact, error) {
-		if claim < max(roster.Now(r), last).Add(Interval) || gateway.LastCorrection(r) != corrected {
+		if claim < max(roster.Now(r), last).Add(Interval) || gateway.LastCorrection(r) != log.corrected {
 			return nil, nil
 		}
 		return []fact.Fact{fact.TimePassed{Time: claim}}, nil
@@ -111,7 +112,7 @@ func (k *Keeper) next(folds fact.UnixMilli, corrected fact.Seq) (claim, last fac
 		k.jumps.Inc()
 		k.Logger.Warn("the system clock is too far ahead to be trusted yet", "why", k.claims.doubt.String())
 	case believed:
-		k.Logger.Warn("the system clock has stayed ahead for an hour and is now trusted: if it is wrong, fix the clock, then run "+correctTime,
+		k.Logger.Warn("the system clock has stayed ahead for an hour and the log now follows it: if it is wrong, fix the clock, then run "+correctTime,
 			"clock", r.wall.String(), "expected", due.String())
 	}
 	return claim, k.claims.last
@@ -122,16 +123,6 @@ func (k *Keeper) claimed(t fact.UnixMilli) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.claims.last = t
-}
-
-// Reasons reports a clock that is too far ahead to trust, for /readyz.
-func (k *Keeper) Reasons() []string {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if k.claims.doubt == (doubt{}) {
-		return nil
-	}
-	return []string{k.claims.doubt.String()}
 }
 
 func (d doubt) String() string {

@@ -11,6 +11,7 @@ import (
 	"pinfold/internal/organiser/mailer"
 	"pinfold/internal/organiser/mailing"
 	"pinfold/internal/platform/retry"
+	"pinfold/internal/vault"
 	"pinfold/internal/vault/emailstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
@@ -50,6 +51,9 @@ func (x *Service) Run(ctx context.Context) error {
 // shareBacklog makes all gateways yield to the most urgent mail that waits at any of them.
 func (c *coordinator) shareBacklog(ctx context.Context, state *vaultv1.AttendeeMailState) {
 	stored, ends := mailing.Priority(state.GetBacklog()), time.UnixMilli(state.GetBacklogEnds())
+	if !vault.Unexpired(state.GetBacklogEnds()) {
+		ends = time.Time{}
+	}
 	own, left, isOwn := c.Outbox.Backlog(), time.Until(ends), state.GetBacklogEnds() == c.backlogEnds
 	if isOwn {
 		ends = time.Time{}
@@ -120,7 +124,7 @@ func affectsAll(f *mailer.Failure) bool {
 // Failure returns why mail keeps failing with the current settings, on any gateway, or nil.
 func (x *Service) Failure() *gatewayv1.Notice {
 	state := emailstore.State(x.Vault)
-	if ends := state.GetProblemEnds(); state.GetProblemSettings() != x.SettingsVersion() || ends != 0 && ends < time.Now().UnixMilli() {
+	if ends := state.GetProblemEnds(); state.GetProblemSettings() != x.SettingsVersion() || ends != 0 && !vault.Unexpired(ends) {
 		return nil
 	}
 	return state.GetProblem()

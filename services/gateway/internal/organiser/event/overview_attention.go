@@ -5,6 +5,7 @@ import (
 
 	"pinfold/internal/organiser/mailing"
 	"pinfold/internal/platform/destination"
+	"pinfold/internal/platform/job"
 	"pinfold/internal/vault/complaintstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
@@ -26,17 +27,19 @@ func (p *problems) count(code string, n int)       { p.add(code, n > 0, n) }
 // attention lists the problems that matter at the event's stage, most urgent first.
 func (h *Handler) attention(s state) []*gatewayv1.Attention {
 	var p problems
-	stage, now, verdict := s.lifecycle.GetStage(), h.Now(), s.audit.GetResult().GetVerdict()
+	clock := h.Timekeeper.Check()
+	stage, now, verdict := s.lifecycle.GetStage(), clock.Reached, s.audit.GetResult().GetVerdict()
+	p.flag("clock_jumped", clock.Jumped)
 	if h.LowSpace != nil {
 		free, low := h.LowSpace()
 		p.add("disk_low", low, int(free>>20))
 	}
 	for _, problem := range h.Vault.Failing() {
-		p.flag(string(problem), true)
+		p.flag(string(problem), problem != job.Clock || !clock.Jumped)
 	}
 	p.flag("key_copy_survives", s.lifecycle.GetKeyCopySurvives())
 	p.flag("finish_interrupted", stage == gatewayv1.Stage_STAGE_FINISH_INTERRUPTED)
-	p.flag("finish_due", stage == gatewayv1.Stage_STAGE_CLOSED && int64(now) >= s.lifecycle.GetFinishAdvisedMs())
+	p.flag("finish_due", !clock.Jumped && stage == gatewayv1.Stage_STAGE_CLOSED && int64(now) >= s.lifecycle.GetFinishAdvisedMs())
 	p.flag("audit_failed", s.audit.GetState() == gatewayv1.AuditState_AUDIT_STATE_FAILED || s.audit.GetState() == gatewayv1.AuditState_AUDIT_STATE_INTERRUPTED)
 	p.flag("audit_broken", verdict == "broken")
 	p.flag("audit_suspect", verdict == "suspect")

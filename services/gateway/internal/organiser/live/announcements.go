@@ -52,7 +52,8 @@ func (h *Announcer) ListAnnouncements(context.Context, *gatewayv1.ListAnnounceme
 }
 
 func (h *Announcer) message(a announcementstore.Announcement) *gatewayv1.Announcement {
-	return gatewayv1.Announcement_builder{Id: a.ID, Text: a.Text, DueMs: int64(a.Due), OnWall: a.OnWall, Pending: a.Pending(h.Now())}.Build()
+	pending := a.Pending(h.Timekeeper.Check().Reached)
+	return gatewayv1.Announcement_builder{Id: a.ID, Text: a.Text, DueMs: int64(a.Due), OnWall: a.OnWall, Pending: pending}.Build()
 }
 
 // PostAnnouncement implements OrganiserService.

@@ -14,9 +14,9 @@ const onWallFor = fact.UnixMilli(time.Hour / time.Millisecond)
 // announcement returns the text that the wall shows now. It is empty if there is none, or if the gateway may have missed a withdrawal.
 func (s *showing) announcement() string {
 	now := s.Now()
-	due, _ := s.feed.Due(s.Vault, now)
+	due, _ := s.feed.Due(s.Vault, s.Timekeeper.Check().Reached)
 	for _, a := range due {
-		if a.OnWall && now < a.Due+onWallFor {
+		if a.OnWall && now < a.Due+onWallFor && a.Due < now+onWallFor { // a wrong clock may have dated it far ahead
 			return a.Text
 		}
 	}

@@ -107,7 +107,7 @@ func (h *Handler) planAnnouncement(ctx context.Context, m, previous *vaultv1.Mai
 	case dryRun:
 	case sendable != nil:
 		return refuse(gatewayv1.Reason_REASON_NOT_CONFIGURED, notice.Of(sendable, "mail_failed"))
-	case a.Pending(h.Now()):
+	case a.Pending(h.clock.Check().Reached):
 		return refuse(gatewayv1.Reason_REASON_NOT_ALLOWED, errPending)
 	}
 	b := h.describe(m)
@@ -131,7 +131,7 @@ func (h *Handler) planAnnouncement(ctx context.Context, m, previous *vaultv1.Mai
 	content := h.letterOf(m, a)
 	sample, err := composer.Announcement(content, h.UnsubscribeLink(eventmail.Announcements, "sample", content.Language))
 	notices := slices.Concat(mailing.LocalLinks(h.URL), c.notices())
-	if a.Pending(h.Now()) {
+	if a.Pending(h.clock.Check().Reached) {
 		notices = append(notices, errPending)
 	}
 	if h.Vault.Epoch > max(previous.GetEpoch(), 1) {

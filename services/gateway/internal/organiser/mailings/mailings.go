@@ -25,6 +25,7 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 	"pinfold/services/gateway/internal/core"
+	"pinfold/services/gateway/internal/core/clock"
 	"pinfold/services/gateway/internal/core/eventmail"
 	"pinfold/services/gateway/internal/core/guestlist"
 )
@@ -40,12 +41,13 @@ const (
 type Handler struct {
 	gatewayv1.UnsafeMailServiceServer
 	*eventmail.Service
+	clock  *clock.Keeper
 	holder string // of the mail lease
 }
 
 // New returns a Handler.
 func New(app *core.App) *Handler {
-	return &Handler{Service: app.Mail, holder: "gateway " + rand.Text()}
+	return &Handler{Service: app.Mail, clock: app.Timekeeper, holder: "gateway " + rand.Text()}
 }
 
 // isRunning reports whether a mailing may send. A restore pauses it, so that a rehearsal mails nobody.
