@@ -176,7 +176,8 @@ organiser-test: ## Render slips, badges and emails in many scripts, kill imports
 	$(RUN) 'TestKilledWhileWriting|TestLargestExport|TestRefusalIsCheap|TestReportInCluster' -tags long -timeout 20m ./cmd/internal/cli/invitecmd ./internal/input/table ./cmd/test/e2e
 	$(RUN) TestGuestModel -timeout 20m ./cmd/test/fault -guest-seeds $(GUEST_SEEDS)
 
-servers-test-long: ## Hold an idle stream through nginx for longer than its read timeout
+servers-test-long: ## Mail 250 guests through OpenSMTPD, and hold an idle stream through nginx for longer than its read timeout
+	$(RUN) TestOpenSMTPD -tags long -timeout 10m ./cmd/test/e2e
 	$(RUN) TestIdleStreamThroughNginx -tags servers,browser,long -timeout 10m ./cmd/test/browser
 
 race-all: ## Run both tiers with the race detector (PACKAGES)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"testing"
 
@@ -76,15 +77,22 @@ func TestOpenSMTPD(t *testing.T) {
 		}
 	}
 
-	e := startTwoMailGateways(t, gatewayProcesses(harness.BuildBinary(t)), &smtptest.Server{Address: address}, "--mail-rate", "1000000")[0]
-	dir := filepath.Join(t.TempDir(), "invitations")
-	e.invite(dir, eventtest.GuestHeader+eventtest.GuestRows(guests))
+	binary, dir := harness.BuildBinary(t), filepath.Join(t.TempDir(), "invitations")
+	e := startTwoMailGateways(t, gatewayProcesses(binary), &smtptest.Server{Address: address}, "--mail-rate", "1000000")[0]
+	admin := func(args ...string) {
+		t.Helper()
+		args = append([]string{"admin"}, append(args, "--gateway", e.At.Gateway, "--token", e.At.Token)...)
+		if out, err := exec.CommandContext(t.Context(), binary, args...).CombinedOutput(); err != nil {
+			t.Fatalf("%v: %v: %s", args, err, out)
+		}
+	}
+	admin("invite", harness.WriteFile(t, dir+".csv", eventtest.GuestHeader+eventtest.GuestRows(guests)), "--yes", "--out", dir)
 	_, err := e.Host.StartMailing(t.Context(), nil)
 	e.Must(err)
 	if m := e.Settled(); m.GetSent() != guests || m.HasProblem() {
 		t.Fatalf("got %v", m)
 	}
 	wantEach(1)
-	harness.MustRun(t, e.admin("send", dir, "--remind", "--from", "team@example.org", "--smtp", address, "--rate", "1000000")...)
+	admin("send", dir, "--remind", "--from", "team@example.org", "--smtp", address, "--rate", "1000000", "--retry-for", "1m")
 	wantEach(2)
 }

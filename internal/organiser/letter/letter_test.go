@@ -197,3 +197,10 @@ func TestAlignmentFollowsLanguage(t *testing.T) {
 		}
 	}
 }
+
+func TestControlsInMessage(t *testing.T) {
+	got := compose(t, brand.Look{}, "en", "Subject: Hi\n\nDoors\x00\x1b\u202e at\u200f 8\n", invitation("Ana"))
+	if !strings.Contains(got.Text, "Doors at\u200f 8") {
+		t.Errorf("got %+q", got.Text)
+	}
+}

@@ -11,6 +11,7 @@ import (
 
 	"pinfold/internal/i18n"
 	"pinfold/internal/organiser/notice"
+	"pinfold/internal/social/card"
 )
 
 // Message is the organiser's part of a letter: a subject, and paragraphs with placeholders.
@@ -70,7 +71,7 @@ func placeholderName(typed string) string {
 func ParseMessage(text string) (*Message, error) {
 	var subject line
 	paragraphs := []paragraph{nil}
-	for i, raw := range strings.Split(text, "\n") {
+	for i, raw := range strings.Split(card.WithoutUnsafe(text), "\n") {
 		var err error
 		switch last := len(paragraphs) - 1; {
 		case strings.TrimSpace(raw) == "":
