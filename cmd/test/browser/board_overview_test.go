@@ -49,6 +49,15 @@ func TestBoardOverviewAndResults(t *testing.T) {
 	o.reads("Please turn on backups with --backup.")
 	o.press("Details for the volunteer")
 
+	t.Log("The log's time is three days old, as after a weekend without power")
+	_, _, err := director.CorrectTime(t.Context(), client.Now().Add(-72*time.Hour))
+	phones.Must(err)
+	o.reads("Scheduled mail and announcements are waiting")
+	o.lacks("Set the dates")
+	o.checkPage("overview-clock")
+	o.clicks("The time is right")
+	next("Set the dates")
+
 	t.Log("Before the opening, the organiser joins")
 	schedule(72*time.Hour, 96*time.Hour)
 	const list = "Name,Email\nAna Silva,ana@example.org\nBen Okafor,ben@example.org\n"

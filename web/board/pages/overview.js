@@ -8,6 +8,7 @@ import { fromNow } from "../dates.js";
 import { count, more, pageHeader } from "../parts.js";
 import { attention, describeRequest } from "./overview/attention.js";
 import { checklist } from "./overview/checklist.js";
+import { clockJumped, clockProblem } from "./overview/clock.js";
 import { lines } from "./overview/lines.js";
 import { tryOnPhone } from "./overview/try.js";
 import { describeStage, isJoinable } from "./results/stage.js";
@@ -41,9 +42,10 @@ function drawTiles({ invited, mailed, joined, met, notJoined, poster, posterPlac
 /** @param {ReturnType<typeof checklist>} list */
 const drawSteps = ({ title, steps }) => h("section", { className: "card", id: "steps" }, h("h2", {}, title), lines("ol", steps));
 
-/** @param {Overview} overview @param {number} now */
-function drawAttention(overview, now) {
+/** @param {import("../router.js").Board} board @param {Overview} overview @param {number} now */
+function drawAttention(board, overview, now) {
 	const problems = attention(overview.attention);
+	if (clockJumped(board.store)) problems.unshift(clockProblem(board));
 	const requests = problems.filter(({ request }) => request);
 	const backupMs = Number(overview.lastBackupMs);
 	return h("section", { className: "card", id: "attention" },
@@ -54,18 +56,22 @@ function drawAttention(overview, now) {
 }
 
 /** @param {import("../router.js").Board} board @returns {import("../router.js").Page} */
-export function page({ api, store, may }) {
+export function page(board) {
+	const { api, store, may } = board;
 	function draw() {
 		const overview = store.get(source);
 		const life = overview?.lifecycle;
 		const now = store.now();
+		const jumped = clockJumped(store); // the stage and its steps may then be wrong
 		return h("div", { id: "overview" },
-			pageHeader(life ? describeStage(life, now) : consoleWords.pages.overview,
+			pageHeader(life && !jumped ? describeStage(life, now) : consoleWords.pages.overview,
 				life && may("register") && isJoinable(life) && button(words.tryIt, { run: () => tryOnPhone(api, overview) }),
 				h("a", { href: `/wall${location.search}`, className: "button", target: "_blank" }, words.openWall)),
 			life && h("div", { className: "stack" },
 				h("dl", { className: "tiles" }, drawTiles(overview)),
-				h("div", { className: "columns" }, drawSteps(checklist(overview, life, now, may)), drawAttention(overview, now))));
+				h("div", { className: jumped ? "stack" : "columns" },
+					!jumped && drawSteps(checklist(overview, life, now, may)),
+					drawAttention(board, overview, now))));
 	}
 	return { needs: [source], draw };
 }

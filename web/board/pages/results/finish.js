@@ -13,6 +13,7 @@ import { operatorLabel } from "../../desk/names.js";
 import { field } from "../../field.js";
 import { actions, callout, card, more, progress } from "../../parts.js";
 import { focusCard } from "./focus.js";
+import { clockJumped } from "../overview/clock.js";
 import { isJoinable, uploadsEnd } from "./stage.js";
 
 /** @import { Lifecycle } from "../../../lib/messages.js" */
@@ -31,6 +32,7 @@ function cautionsOf(store) {
 	if (life?.stage !== "STAGE_CLOSED") return [];
 	const unsent = store.get(mail)?.contactsWaiting ?? 0;
 	return [
+		clockJumped(store) && words.clockJumped,
 		unsent > 0 && attendeeMailWords.unsent({ n: unsent }),
 		store.now() < Number(life.finishAdvisedMs) && words.early({ day: formatDay(life.finishAdvisedMs) }),
 		Number(life.reportMs) < Number(life.closesMs) && words.noReport,
@@ -107,7 +109,7 @@ export const finishCard = board => withAction(finishing => {
 	const running = life && !finished && (finishing.busy || life.stage === "STAGE_FINISHING");
 
 	async function confirmAndFinish() {
-		await store.refresh([mail]);
+		await store.refresh([mail, "OverviewService/GetOverview"]);
 		if (await confirm(cautionsOf(store))) await finishing.run(() => finish(board));
 	}
 
