@@ -54,7 +54,7 @@ func (v visitor) showsBrand(name, accent string) {
 	v.Helper()
 	v.until(fmt.Sprintf(`document.querySelector(".brand")?.innerText === %[1]q && document.title.endsWith(%[1]q) &&
 		document.querySelector(".brand img").naturalWidth === 64 && getComputedStyle(document.body).getPropertyValue("--fill") === %q`, name, accent))
-	v.until(`getComputedStyle(document.querySelector(".brand img")).boxShadow.includes("rgb(255, 255, 255)")`) // the logo is black
+	v.until(`getComputedStyle(document.querySelector(".brand img")).outline === "rgb(255, 255, 255) solid 2px"`) // the logo is black
 }
 
 // showsGallery waits for these names in the gallery, and for the gopher's picture.
