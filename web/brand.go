@@ -115,10 +115,11 @@ func describe(event *brand.Event, link func(name string, content []byte) string)
 		Logo         string            `json:"logo,omitempty"`
 		LogoHasName  bool              `json:"logoHasName,omitempty"`
 		Colours      map[string]string `json:"colours,omitempty"` // custom properties of style.css
+		Links        []brand.Link      `json:"links,omitempty"`
 		Collectibles []collectible     `json:"collectibles"`
 		Teams        []team            `json:"teams,omitempty"`
 		Editions     map[uint32]string `json:"editions,omitempty"` // the pictures of trading pins
-	}{Name: event.Name, LogoHasName: event.LogoOnly(), Collectibles: []collectible{}, Editions: map[uint32]string{}}
+	}{Name: event.Name, LogoHasName: event.LogoOnly(), Links: event.Links, Collectibles: []collectible{}, Editions: map[uint32]string{}}
 	if event.Logo != nil {
 		all.Logo = link("logo.png", event.Logo)
 	}

@@ -21,6 +21,7 @@ import { screens } from "./preview/screens.js";
  * @property {boolean} [logoHasName]
  * @property {Record<string, string | undefined>} [pictures] URLs by the ids of collectibles
  * @property {import("../lib/brand.js").Team[]} [teams]
+ * @property {import("../lib/brand.js").Link[]} [links]
  */
 /** @typedef {keyof typeof screens} ScreenName */
 
@@ -67,6 +68,7 @@ function complete(draft, rules) {
 		starterCollectibles: valid(draft.starterCollectibles) ?? rules?.starterBackgrounds ?? 0,
 		collectibles: collectibles.map(({ id, name }) => ({ id, name, picture: draft.pictures?.[id] ?? collectible(id)?.picture })),
 		teams: draft.teams ?? brand.teams ?? [],
+		links: draft.links ?? brand.links ?? [],
 	};
 }
 

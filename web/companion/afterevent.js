@@ -14,6 +14,7 @@ import { Visit } from "./model/visit.js";
 import { startRouter } from "./router.js";
 import { addressOf, earlierContacts } from "./view/earlier.js";
 import { keepsakeHome } from "./view/keepsake.js";
+import { eventLinks } from "./view/links.js";
 import { announce, screen } from "./view/screen.js";
 
 /**
@@ -98,6 +99,7 @@ const noCopy = () => new Promise(resolve => {
 		h("p", {}, words.noCopyHelp),
 		earlierContacts(),
 		button(words.serverData, { run: signIn }),
+		eventLinks(),
 	]);
 });
 

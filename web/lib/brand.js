@@ -1,4 +1,4 @@
-/** The event's own look: its name, logo, colour, collectibles and teams. web/brand.go generates the data. */
+/** The event's own look: its name, logo, colour, links, collectibles and teams. web/brand.go generates the data. */
 
 import builtInNames from "../words/collectibles.js";
 import "./polyfill.js";
@@ -8,8 +8,9 @@ import { lang } from "./words.js";
 /**
  * @typedef {{ id: string, en: string, ja: string, fr: string, picture?: string }} Collectible
  * @typedef {{ id: string, name: string, picture?: string }} Team
+ * @typedef {{ kind?: string, label: string, url: string }} Link
  * @typedef {{ name: string, logo?: string, logoHasName?: boolean, colours?: Record<string, string>, collectibles: Collectible[], teams?: Team[],
- *     editions?: Record<string, string> }} Brand
+ *     editions?: Record<string, string>, links?: Link[] }} Brand
  */
 
 const pollMs = 60_000, timeoutMs = 10_000;

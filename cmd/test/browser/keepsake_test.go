@@ -178,7 +178,8 @@ func TestCompanionKeepsake(t *testing.T) {
 	}
 	writeFiles(t, dir, map[string]string{
 		"rules.json": lisbonRules, "logo.png": plainPNG(color.Black), "gopher.png": plainPNG(color.RGBA{R: 255, A: 255}),
-		"teams.csv": "name\nAcme\nNorthwind", "teams/Acme.png": plainPNG(color.RGBA{G: 255, A: 255}),
+		"public-links.txt": "privacy = example.org/privacy",
+		"teams.csv":        "name\nAcme\nNorthwind", "teams/Acme.png": plainPNG(color.RGBA{G: 255, A: 255}),
 	})
 	w := harness.StartUp(t, t.TempDir(), func(c *servecmd.UpCommand) {
 		c.HTTP, c.Rules, c.Branding = at, cmdutil.RulesFile(filepath.Join(dir, "rules.json")), dir
@@ -231,12 +232,14 @@ func TestCompanionKeepsake(t *testing.T) {
 	ben.Open(door.URL + "/#pin=" + invitation)
 	for _, u := range []engineUser{ana, ben} {
 		u.sees("This browser keeps your last copy")
+		u.shows(".event-links a", "Privacy notice")
 		u.screenshot("keepsake")
 		u.Wait(`document.querySelector(".brand img").src.startsWith("blob:")`)
 	}
 	dan.Open(door.URL)
 	dan.sees("this browser has no copy")
 	dan.Wait("!await " + stored("part.friends"))
+	dan.shows(".event-links a", "Privacy notice")
 	dan.screenshot("no-copy")
 	dan.Open("http://" + at + "/#pin=" + invitation) // another origin has empty storage
 	dan.sees("this browser has no copy")

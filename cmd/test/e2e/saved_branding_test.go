@@ -31,8 +31,10 @@ func TestSavedBrandingOutlivesTheEvent(t *testing.T) {
 	eventtest.MustSaveBranding(t, organiser, eventtest.BrandingRequest{Item: "team/acme"}, eventtest.NoisePNG(t, 64))
 	eventtest.MustSaveBranding(t, organiser, eventtest.BrandingRequest{Item: "logo"}, eventtest.NoisePNG(t, 400))
 	eventtest.MustSaveBranding(t, organiser, eventtest.BrandingRequest{Item: "colour", Change: gatewayv1.BrandingChange_BRANDING_CHANGE_NONE}, nil)
+	eventtest.MustSaveBranding(t, organiser, eventtest.BrandingRequest{Item: "links"}, []byte(`[{"kind": "privacy", "url": "example.org"}]`))
 	want := eventtest.ServedBrand(t, e.At.HTTP)
-	if !strings.Contains(want, `"name":"Acme","picture"`) || !strings.Contains(want, `"logo"`) || strings.Contains(want, "colours") {
+	if !strings.Contains(want, `"name":"Acme","picture"`) || !strings.Contains(want, `"logo"`) || !strings.Contains(want, `"links"`) ||
+		strings.Contains(want, "colours") {
 		t.Fatalf("got %s", want)
 	}
 	wantSame := func(after string) {

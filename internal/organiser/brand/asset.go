@@ -52,7 +52,9 @@ func convert(r role, e entry) ([]byte, error) {
 	return data, nil
 }
 
-func (r role) isImage() bool { return r != accentRole && r != teamsRole && r != logoNameRole }
+func (r role) isImage() bool {
+	return r != accentRole && r != teamsRole && r != logoNameRole && r != linksRole
+}
 
 // converter returns the largest file for a role, and the function that converts it.
 func (r role) converter() (limit int64, convert func(context.Context, []byte) ([]byte, error)) {
@@ -63,6 +65,8 @@ func (r role) converter() (limit int64, convert func(context.Context, []byte) ([
 		return maxAccentSize, checkLogoName
 	case r == accentRole:
 		return maxAccentSize, makeAccent
+	case r == linksRole:
+		return maxLinksSize, convertLinksFile
 	case r == teamsRole:
 		return maxTeamsSize, checkTeams
 	case r.isForTeams(), r.edition() != 0:

@@ -19,6 +19,10 @@ An item that an organiser has saved on the board overrides its file.
                  collect. One team per line: its name, then any other names
                  that your attendee list uses for it, separated by commas.
   teams/NAME.png The logo or flag of the team with this name.
+  public-links.txt
+                 Up to four links for attendees, one per line, such as
+                 "privacy = example.org/privacy". Before the "=", write
+                 privacy, conduct, programme or a label of your own.
 
 Images can be PNG, JPEG, WebP or GIF files of up to 32 MiB and 52 megapixels.
 Export an SVG or PDF logo as a PNG, at least 512 pixels wide.

@@ -14,8 +14,8 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-// Item names a part of the branding that an organiser can save: "logo", "logo-has-name", "colour", "teams", "picture/ID", "team/ID" or
-// "edition/ID".
+// Item names a part of the branding that an organiser can save: "logo", "logo-has-name", "colour", "links", "teams", "picture/ID",
+// "team/ID" or "edition/ID".
 type Item string
 
 // The items that every event has.
@@ -23,6 +23,7 @@ const (
 	Logo        Item = "logo"
 	LogoHasName Item = "logo-has-name"
 	Colour      Item = "colour"
+	Links       Item = "links"
 	Teams       Item = "teams"
 )
 
@@ -32,12 +33,12 @@ const (
 	maxID = 8 * maxTeamName
 )
 
-var fixedRoles = map[Item]role{Logo: logoRole, LogoHasName: logoNameRole, Colour: accentRole, Teams: teamsRole}
+var fixedRoles = map[Item]role{Logo: logoRole, LogoHasName: logoNameRole, Colour: accentRole, Links: linksRole, Teams: teamsRole}
 
 // ParseItem checks an item's name. The collectible, team or edition need not exist, because another gateway may have just added it.
 func ParseItem(name string) (Item, error) {
 	if Item(name).role() == "" {
-		return "", fmt.Errorf("%.80q is not an item: use logo, logo-has-name, colour, teams, picture/ID, team/ID or edition/ID", name)
+		return "", fmt.Errorf("%.80q is not an item: use logo, logo-has-name, colour, links, teams, picture/ID, team/ID or edition/ID", name)
 	}
 	return Item(name), nil
 }
@@ -126,6 +127,8 @@ func (i Item) Convert(ctx context.Context, upload io.Reader, fitted bool) (c Con
 		var teams []Team
 		teams, err = parseSavedTeams(data)
 		c.Content, c.Teams = encodeTeams(teams), teamProtos(teams, true)
+	case r == linksRole:
+		c.Content, err = convertSavedLinks(data)
 	case fitted && (r.isForTeams() || r.edition() != 0):
 		c.Content, err = makeRound(ctx, data, teamSize)
 	default:

@@ -17,6 +17,8 @@ type Look struct {
 	Logo   []byte // an opaque PNG; nil = none
 
 	LogoHasName bool // whether the logo spells out the name
+
+	Links []Link `json:",omitempty"` // so that gateways of earlier releases compute the same version of a look without links
 }
 
 // LogoOnly reports whether the logo takes the place of the name, which then becomes its alternative text.
@@ -30,6 +32,9 @@ func LookFromProto(r *gatewayv1.GetLookResponse) Look {
 	}
 	if len(r.GetLogo()) > 0 {
 		l.Logo = r.GetLogo()
+	}
+	for _, link := range r.GetLinks() {
+		l.Links = append(l.Links, Link{Kind: link.GetKind(), Label: link.GetLabel(), URL: link.GetUrl()})
 	}
 	return l
 }

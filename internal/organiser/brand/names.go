@@ -58,7 +58,7 @@ func (l Listing) assign(collectibles []fact.Sport) (files map[role]entry, warnin
 			warnings = append(warnings, fmt.Sprintf("%s: subdirectories are not read: move its images to %s", e.path, l.dir))
 		case r == "" && isImage:
 			warnings = append(warnings, fmt.Sprintf("%s matches no background: name it logo, or after an id in the rules (%s)", e.path, someIDs(collectibles)))
-		case taken && (isImage || r == accentRole || r == teamsRole):
+		case taken && (isImage || !r.isImage()):
 			warnings = append(warnings, fmt.Sprintf("%s is ignored because %s is used for %s: remove one of them", e.path, first.Name(), r))
 		case r != "" && !taken:
 			files[r] = e
@@ -96,7 +96,11 @@ func list(dir string) ([]entry, error) {
 // roleOf returns the role that a file's name gives it, or "". An exact id takes precedence over an exact name, and that over a similar one.
 func roleOf(e entry, collectibles []fact.Sport) role {
 	stem := e.stem()
-	if ext := e.extension(); (ext == ".txt" || ext == "") && slices.Contains(accentNames, simplified(stem)) {
+	isText := e.extension() == ".txt" || e.extension() == ""
+	if isText && simplified(stem) == simplified(linksFile) {
+		return linksRole
+	}
+	if isText && slices.Contains(accentNames, simplified(stem)) {
 		return accentRole
 	}
 	if isTeamList(e) {

@@ -75,23 +75,28 @@ func overridden(e entry) string {
 	return fmt.Sprintf("%s is not used, because the version that was saved on the board overrides it: to use the file, reset the item on the board", e.path)
 }
 
-// Describe returns the current colour and teams, and the source of each item. The caller must not modify the result.
+// Describe returns the current colour, links and teams, and the source of each item. The caller must not modify the result.
 func (s *Source) Describe() *gatewayv1.GetBrandingResponse {
 	s.update()
 	return s.description.Load()
 }
 
 func (s *Source) describe(e *Event) *gatewayv1.GetBrandingResponse {
-	d := gatewayv1.GetBrandingResponse_builder{Colour: e.Accent, AliasesOmitted: textSize(e.Teams) > maxTeamsSize}
+	d := gatewayv1.GetBrandingResponse_builder{Colour: e.Accent, Links: e.LinkProtos(), AliasesOmitted: textSize(e.Teams) > maxTeamsSize}
 	d.Teams = teamProtos(e.Teams, !d.AliasesOmitted)
 	roles := slices.AppendSeq(slices.Collect(maps.Keys(s.files)), maps.Keys(s.saved))
 	slices.Sort(roles)
 	for _, r := range slices.Compact(roles) {
 		saved := s.saved[r]
-		d.Items = append(d.Items, gatewayv1.BrandingItem_builder{
+		item := gatewayv1.BrandingItem_builder{
 			Name: string(r.item()), Version: saved.Version, Saved: saved.Overrides, File: strings.ToValidUTF8(s.files[r], "?"),
 			Operator: saved.By, SavedMs: int64(saved.At),
-		}.Build())
+		}.Build()
+		if r == linksRole { // a released board would remove it from Items when it loads a set-up
+			d.LinksItem = item
+		} else {
+			d.Items = append(d.Items, item)
+		}
 	}
 	slices.SortFunc(d.Items, func(a, b *gatewayv1.BrandingItem) int { return strings.Compare(a.GetName(), b.GetName()) })
 	return d.Build()

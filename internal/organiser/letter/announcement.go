@@ -67,8 +67,9 @@ func (p *Personal) Announcement(a Announcement, unsubscribe string) (mailer.Cont
 // PreviewAnnouncement returns the parts of that mail, for a page that cannot show HTML.
 func (p *Personal) PreviewAnnouncement(a Announcement) *gatewayv1.MailPreview {
 	b := a.body(p.sayIn(a.Language))
+	footer := []paragraph{{{{Text: b.Outro}}}, {{{Text: b.Unsubscribe, IsURL: true}}}}
 	return gatewayv1.MailPreview_builder{
 		Subject: b.Subject, Event: p.frame.Look.Name, Before: previewParagraphs(b.Quoted), Button: b.Button, Link: b.URL,
-		After: previewParagraphs([]paragraph{{{{Text: b.Outro}}}, {{{Text: b.Unsubscribe, IsURL: true}}}}),
+		After: previewParagraphs(p.frame.appendLinks(footer, a.Language)),
 	}.Build()
 }

@@ -162,12 +162,21 @@ func (c *Composer) render(p *page) (mailer.Content, error) {
 	if err = cmp.Or(err, textForm.Execute(&text, p), htmlForm.Execute(&html, p)); err != nil {
 		return mailer.Content{}, fmt.Errorf("compose the email: %w", err)
 	}
-	content := mailer.Content{Subject: p.Subject, Text: strings.TrimSpace(text.String()) + "\n", HTML: html.String()}
+	content := mailer.Content{Subject: p.Subject, Text: p.withLinks(text.String()), HTML: html.String()}
 	if c.logo != nil {
 		content.Images = append(content.Images, mailer.Image{Name: logoImage, PNG: c.logo})
 	}
 	content.Images = append(content.Images, mailer.Image{Name: qrImage, PNG: qr})
 	return content, nil
+}
+
+// withLinks ends a mail's plain text with the organiser's links.
+func (p *page) withLinks(text string) string {
+	parts := []string{strings.TrimSpace(text)}
+	for _, link := range p.Look.Links {
+		parts = append(parts, link.LabelIn(p.Language)+"\n"+link.URL)
+	}
+	return strings.Join(parts, "\n\n") + "\n"
 }
 
 // Standalone returns a letter's HTML with the images inside it, for a browser.

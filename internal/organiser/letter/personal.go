@@ -81,14 +81,14 @@ func (p *Personal) compose(tag string, write func(say) body) (mailer.Content, er
 	if err := cmp.Or(personalText.Execute(&text, data), personalHTML.Execute(&html, data)); err != nil {
 		return mailer.Content{}, fmt.Errorf("compose the email: %w", err)
 	}
-	content := mailer.Content{Subject: b.Subject, Text: strings.TrimSpace(text.String()) + "\n", HTML: html.String(), Unsubscribe: b.UnsubscribeURL}
+	content := mailer.Content{Subject: b.Subject, Text: data.withLinks(text.String()), HTML: html.String(), Unsubscribe: b.UnsubscribeURL}
 	if p.logo != nil {
 		content.Images = []mailer.Image{{Name: logoImage, PNG: p.logo}}
 	}
 	return content, nil
 }
 
-// Confirmation returns the message that confirms an address. It has no link, so a recipient who did not ask for it cannot confirm a
+// Confirmation returns the message that confirms an address. No link does that, so a recipient who did not ask for it cannot confirm a
 // stranger's account by mistake.
 func (p *Personal) Confirmation(language, digits string) (mailer.Content, error) {
 	return p.compose(language, func(s say) body {

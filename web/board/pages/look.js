@@ -1,4 +1,4 @@
-/** The page "Look and teams". #look?section=teams scrolls to the teams. */
+/** The page "Look and teams". #look?section=teams and #look?section=links scroll to those cards. */
 
 import { brand, pollBrand, refreshBrand } from "../../lib/brand.js";
 import { h } from "../../lib/ui/draw.js";
@@ -9,6 +9,7 @@ import { phonePreview } from "../preview.js";
 import { collectiblesCard } from "./look/collectibles.js";
 import { colourForm } from "./look/colour.js";
 import { branding } from "./look/items.js";
+import { linksCard } from "./look/links.js";
 import { logoCard } from "./look/logo.js";
 import { Pictures } from "./look/picture.js";
 import { teamsCard } from "./look/teams.js";
@@ -27,6 +28,7 @@ export function page(board) {
 	const look = { board, pictures: new Pictures(board), turnTo: phone.turnTo };
 	const logo = logoCard(look);
 	const colour = colourForm(board);
+	const links = linksCard(look);
 	const collectibles = collectiblesCard(look);
 	const teams = teamsCard(look);
 
@@ -35,9 +37,10 @@ export function page(board) {
 			!brand.logo && h("p", { className: "lead" }, words.start),
 			logo.draw(),
 			card(words.colour, colour.draw()),
+			links.draw(),
 			teams.draw(),
 			collectibles.draw()),
-		phone.draw({ ...logo.draft(), ...colour.draft(), ...teams.draft(), ...collectibles.draft() }));
+		phone.draw({ ...logo.draft(), ...colour.draft(), ...links.draft(), ...teams.draft(), ...collectibles.draft() }));
 
 	return {
 		draw: () => h("div", { id: "look" }, pageHeader(consoleWords.pages.look), board.store.get(branding) && drawContent()),
@@ -45,6 +48,7 @@ export function page(board) {
 		async open(query, left) {
 			await Promise.all([board.store.refresh([branding]), refreshBrand(), teams.count()]);
 			if (query.get("section") === "teams" && !left.aborted) teams.reveal();
+			if (query.get("section") === "links" && !left.aborted) links.reveal();
 		},
 		update: teams.update,
 		tick: round => Promise.all([pollBrand(), teams.tick(round)]),

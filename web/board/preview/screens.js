@@ -1,6 +1,7 @@
 /** The screens of the phone preview. They have the markup of the companion's views, for an attendee who has just won the bronze medal. */
 
 import { explained } from "../../companion/view/explained.js";
+import { eventLinks } from "../../companion/view/links.js";
 import "../../lib/face.js";
 import { h } from "../../lib/ui/draw.js";
 import { medalImage, pinImage } from "../../lib/ui/pins.js";
@@ -24,6 +25,7 @@ import words from "../../words/board/preview.js";
  * @property {number} starterCollectibles
  * @property {Pictured[]} collectibles
  * @property {Pictured[]} teams
+ * @property {import("../../lib/brand.js").Link[]} links
  * @typedef {(setup: Setup, spotlight: string) => Child} Screen
  */
 
@@ -83,6 +85,7 @@ function join(setup) {
 		h("p", {}, text.about),
 		h("small", {}, companion.deskFinds),
 		h("button", { className: "act" }, text.action),
+		eventLinks(setup.links),
 		explained(companion.goodToKnow)));
 }
 

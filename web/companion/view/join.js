@@ -21,6 +21,7 @@ import { handoverFlag, inAppWarning, joinedElsewhere, linkWithOffer } from "./br
 import { retryStatus } from "./connection.js";
 import { explained } from "./explained.js";
 import { languageChoice } from "./language.js";
+import { eventLinks } from "./links.js";
 import { pinForm } from "./pins.js";
 import { isInstalled } from "./platform.js";
 import { scannedNotice } from "./scanned.js";
@@ -55,6 +56,7 @@ export const welcome = (notice, offer) => new Promise(resolve => {
 		BluetoothPin.offered && h("small", {}, words.deskFinds), // a hardware pin joins from this screen
 		!installed && emailLinkButton(resolve),
 		installed ? explained(words.keep.needCode, words.keep.appCode) : explained(words.joinedBefore, words.joinedBeforeHelp),
+		eventLinks(),
 		views.value?.earlierContacts(),
 		languageChoice({}),
 	]);
@@ -245,6 +247,7 @@ function decide(code, { kind, own, invited, invitedName, movable, poster, emaile
 			actionButton(text.action, { className: "act", run: redeem }),
 			kind === "CODE_KIND_DESK" && BluetoothPin.offered && actionButton(words.bluetooth, { run: useHardware }),
 			account && button(words.no, { run: stay }),
+			eventLinks(),
 			!!poster && [h("small", {}, words.poster.once), emailLinkButton(resolve)],
 			explained(words.goodToKnow,
 				poster ? words.poster.goBack : validity,

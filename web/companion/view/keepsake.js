@@ -9,6 +9,7 @@ import { contactsOf } from "../model/waiting.js";
 import { saveButton } from "./contact.js";
 import { downloadHelp } from "./download.js";
 import { addressOf } from "./earlier.js";
+import { eventLinks } from "./links.js";
 import { recapLink } from "./schedule.js";
 import { actionMenu, dateTime } from "./screen.js";
 import { ownPin } from "./wearing.js";
@@ -50,6 +51,7 @@ export function keepsakeHome(visit, { why, back, remove, signIn }) {
 		actionMenu(action => [
 			why === "finished" && signIn && button(words.serverData, { action, run: signIn }),
 			button(words.remove, { className: "danger", action, run: confirmRemoval }),
-		], menu));
+		], menu),
+		eventLinks());
 	return { draw };
 }

@@ -23,6 +23,7 @@ import { emailSection, isEmailOffered } from "./email.js";
 import { savingBox } from "./form.js";
 import { blockedPeople, formerContacts } from "./former.js";
 import { languageChoice } from "./language.js";
+import { eventLinks } from "./links.js";
 import { pinForm } from "./pins.js";
 import { restrictionNotice } from "./restriction.js";
 import { actionButton, actionMenu, dateTime, erasedFlag } from "./screen.js";
@@ -178,6 +179,6 @@ export function me(visit) {
 			h("h1", {}, words.views.me),
 			wearLink(),
 			languageChoice({ save: tag => setMailLanguage(visit, tag), hasUnsavedCard: pages.card.isUnsaved() })),
-		h("div", { hidden: isLoading(visit) }, drawUrgent(visit), drawRows(), drawSupportID(visit)));
+		h("div", { hidden: isLoading(visit) }, drawUrgent(visit), drawRows(), drawSupportID(visit), eventLinks()));
 	return { draw, pages: Object.values(pages) };
 }

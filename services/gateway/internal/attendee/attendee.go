@@ -85,5 +85,7 @@ func (h *API) Metrics() []prometheus.Collector { return h.updates.Metrics() }
 // GetLook implements BrandService.
 func (h *API) GetLook(context.Context, *gatewayv1.GetLookRequest) (*gatewayv1.GetLookResponse, error) {
 	look := h.app.Brand.Look()
-	return gatewayv1.GetLookResponse_builder{Name: look.Name, Accent: look.Accent, Logo: look.Logo, LogoHasName: look.LogoHasName}.Build(), nil
+	return gatewayv1.GetLookResponse_builder{
+		Name: look.Name, Accent: look.Accent, Logo: look.Logo, LogoHasName: look.LogoHasName, Links: look.LinkProtos(),
+	}.Build(), nil
 }

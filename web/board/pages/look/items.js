@@ -11,7 +11,8 @@ import { brand, collectible, editionPicture, refreshBrand } from "../../../lib/b
 export const branding = "BrandingService/GetBranding";
 
 /** @param {GetBrandingResponse | undefined} all @param {string} name @returns {BrandingItem} */
-export const itemIn = (all, name) => all?.items.find(item => item.name === name) ?? { name, version: "0", saved: false, file: "", operator: "", savedMs: "0" };
+export const itemIn = (all, name) => (name === "links" ? all?.linksItem : all?.items.find(item => item.name === name))
+	?? { name, version: "0", saved: false, file: "", operator: "", savedMs: "0" };
 
 /** The URL of the image that is in effect for an item. @param {string} name */
 export function imageOf(name) {

@@ -44,6 +44,7 @@ function before(o, life, now) {
 	return [
 		{ id: "dates", href: pageURL("rules"), done: Number(life.closesMs) > 0 },
 		{ id: "look", href: pageURL("look"), done: o.hasLook, ...begun && { need: "later" } },
+		{ id: "privacy", href: pageURL("look", { section: "links" }), done: o.hasPrivacyNotice, ...begun && { need: "later" } },
 		...joining, ...mailSteps(o, now), ...print,
 		{ id: "desk", href: pageURL("staff"), done: o.desks > 0 },
 		{ id: "spare", href: pageURL("staff"), done: o.organisers > 1, hint: words.whySpare },
@@ -52,7 +53,7 @@ function before(o, life, now) {
 
 /** @param {Overview} o @param {Lifecycle} life @param {number} now @returns {Step[]} */
 const during = (o, life, now) => [
-	...before(o, life, now).filter(({ done, need }) => !done && !need),
+	...before(o, life, now).filter(({ id, done, need }) => !done && (!need || id === "privacy")),
 	{ id: "wall", href: `/wall${location.search}`, need: "optional" },
 	{ id: "announce", href: pageURL("announcements"), need: "optional" },
 	{ id: "help", href: pageURL("desk"), need: "optional" },

@@ -146,6 +146,9 @@ func saveError(ctx context.Context, item brand.Item, err error) error {
 	if team, ok := errors.AsType[brand.TeamError](err); ok {
 		metadata["team"], metadata["problem"], metadata["other"] = strconv.Itoa(team.Index), team.Problem, team.Other
 	}
+	if link, ok := errors.AsType[brand.LinkError](err); ok {
+		metadata["link"], metadata["problem"] = strconv.Itoa(link.Index), link.Problem
+	}
 	switch {
 	case errors.As(err, new(brand.InvalidError)):
 		return serve.ErrorTelling(metadata, codes.InvalidArgument, gatewayv1.Reason_REASON_MALFORMED, "%s: %v", item, err)

@@ -51,7 +51,7 @@ func (h *Handler) GetOverview(ctx context.Context, _ *gatewayv1.GetOverviewReque
 		Invited: uint32(s.invited), Mailed: uint32(s.mailed), Joined: uint32(s.joined), Met: h.met(ctx), NotJoined: uint32(s.notJoined),
 		Unsent: uint32(s.unsent), Remindable: uint32(s.remindable), LastMailedMs: int64(s.lastMailed),
 		MailConfigured: h.Mail.Configured(), Mailing: s.mailRunning, HasLook: look.Logo != nil || look.Fill() != brand.Look{}.Fill(),
-		Organisers: uint32(organisers), Desks: uint32(desks),
+		Organisers: uint32(organisers), Desks: uint32(desks), HasPrivacyNotice: look.HasPrivacyNotice(),
 		Poster: s.poster, PosterPlaces: uint32(min(s.posterPlaces, s.walkInPlaces)), WalkInPlaces: uint32(s.walkInPlaces),
 	}
 	if s.audit.HasResult() {

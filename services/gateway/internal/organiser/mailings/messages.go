@@ -9,7 +9,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"pinfold/internal/i18n"
-	"pinfold/internal/organiser/brand"
 	"pinfold/internal/organiser/letter"
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/gate"
@@ -106,7 +105,9 @@ func (h *Handler) PreviewMail(_ context.Context, req *gatewayv1.PreviewMailReque
 	if err != nil {
 		return nil, err
 	}
-	composer, err := letter.NewComposer(brand.Look{Name: h.Look().Name}, language, message) // scaling the logo would be too slow for each keystroke
+	look := h.Look()
+	look.Logo = nil // scaling it would be too slow for each keystroke
+	composer, err := letter.NewComposer(look, language, message)
 	if err != nil {
 		return nil, err
 	}
