@@ -34,6 +34,7 @@ func TestLettersFitAndScan(t *testing.T) {
 		{"ar", "أمل حداد", branded(t, "Harbour Days 2027")},
 		{"fr", strings.Repeat("Wolfeschlegelstein", 3), brand.Look{Name: "41e Congrès international des ports et voies navigables", Accent: "#ffd400"}},
 	} {
+		c.look.Links = []brand.Link{{Kind: "privacy", URL: link}, {Kind: "conduct", URL: link}, {Label: strings.Repeat("W", 40), URL: link}}
 		html := letter.Standalone(compose(t, c.look, c.language, letter.DefaultMessage(c.language, false), invitation(c.name)))
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, html) }))
 		t.Cleanup(server.Close)

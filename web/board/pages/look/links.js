@@ -84,7 +84,7 @@ export function linksCard({ board, turnTo }) {
 		draw: () => card(words.title,
 			editor.draw(drawFields, { saveLabel: words.save }),
 			sourceLine(board, { name: "links", label: words.title }),
-			more("", h("p", {}, words.about))),
+			more(words.more, h("p", {}, words.about))),
 		/** The preview needs no addresses, and the typed ones are not yet validated. */
 		draft: () => editor.loaded ? { links: entriesOf(editor.values).map(({ link }) => ({ ...link, url: "" })) } : {},
 		reveal: () => focus("#look-links input", { preventScroll: true })?.closest(".card")?.scrollIntoView(),
