@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"iter"
 	"log/slog"
 	"slices"
@@ -133,6 +134,9 @@ func (b *Backup) Restore(ctx context.Context, t Target) (Result, error) {
 	} {
 		r.Step(step.name)
 		if err := step.do(ctx); err != nil {
+			if errors.Is(err, fs.ErrNotExist) && b.replaced() {
+				err = fmt.Errorf("backup: a newer backup replaced this one during the restore (%w): restore again", err)
+			}
 			return r.result, err
 		}
 	}

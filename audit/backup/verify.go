@@ -2,14 +2,9 @@ package backup
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io/fs"
-	"os"
-	"path/filepath"
 
 	"pinfold/audit"
-	"pinfold/internal/platform/file"
 	"pinfold/internal/proof/merkle"
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/badgestore"
@@ -61,18 +56,11 @@ func count(records []vault.Record) (c Counts) {
 // If a file is missing or corrupt, Verify returns an error that wraps a [*DamagedError]. If the log fails the audit, Verify returns a
 // [*BrokenError].
 func Verify(ctx context.Context, folder, scratch string, keyDirs []string) (v Verified, err error) {
-	if folder, err = latest(folder); err != nil {
+	release, err := Hold(ctx, folder, nil)
+	if err != nil {
 		return v, err
 	}
-	// A concurrent backup deletes files that the manifest names.
-	if lock, err := os.Open(filepath.Join(folder, lockFile)); err == nil {
-		defer lock.Close()
-		if err := file.AwaitShared(ctx, lock); err != nil {
-			return v, err
-		}
-	} else if !errors.Is(err, fs.ErrNotExist) {
-		return v, err
-	}
+	defer release()
 	b, err := Open(ctx, folder)
 	if err != nil {
 		return v, err

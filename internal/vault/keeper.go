@@ -58,6 +58,7 @@ func (v *Vault) KeepRotating(ctx context.Context, every time.Duration) error {
 		case <-ctx.Done():
 			return nil
 		}
+		job.Begin(ctx)
 		age, err := keydir.Age(v.Keys)
 		if err == nil && (age < every || v.Ready() != nil) {
 			job.Report(ctx, nil)

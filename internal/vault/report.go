@@ -78,6 +78,7 @@ func (v *Vault) keepReporting(ctx context.Context) error {
 	defer ticker.Stop()
 	failures := 0
 	for ctx.Err() == nil {
+		job.Begin(ctx)
 		// The keys come first: this may be the first thing that happens behind a sleep.
 		err := errors.Join(v.takeKeys(), v.noteReport(v.Report(ctx, 0)), v.removeSuspects(ctx))
 		if job.Report(ctx, err); err == nil {

@@ -90,7 +90,7 @@ func Main() int {
 	defer stop()
 	// Without this, the first word into a pipe that nobody reads any more kills the process before it has cleaned up.
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
-	return Run(ctx, os.Args[1:], os.Stdout, os.Stderr)
+	return runUntilStopped(ctx, os.Stderr, func() int { return Run(ctx, os.Args[1:], os.Stdout, os.Stderr) })
 }
 
 // Run runs the command line and returns the exit code.

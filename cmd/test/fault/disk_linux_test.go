@@ -152,7 +152,7 @@ func TestFullDisk(t *testing.T) {
 	e.writeEverything(t)
 
 	// A view fails, which stops all services. A backup hangs meanwhile.
-	release := hangBackup(t, backups)
+	release := hangBackup(t, filepath.Join(data, "keys"), backups)
 	e.views.fill(t)
 	operator := e.OperatorWith(t, "register")
 	harness.Await(t, "LOG_FULL", func() bool {
@@ -212,11 +212,15 @@ func exposeFiles(t *testing.T, dir string, names ...string) (repair func()) {
 	return func() { chmod(0o600) }
 }
 
-// hangBackup blocks the server in a read from the backup directory, as a hanging mount does.
-func hangBackup(t *testing.T, dir string) (release func()) {
+// hangBackup makes a backup due, and blocks it in a read from the backup directory, as a hanging mount does.
+func hangBackup(t *testing.T, keys, dir string) (release func()) {
 	t.Helper()
-	path := filepath.Join(dir, "pinfold.id")
+	path := filepath.Join(dir, "epoch-1", "backup.json")
 	if err := errors.Join(syscall.Mkfifo(path+".pipe", 0o600), os.Link(path, path+".saved"), os.Rename(path+".pipe", path)); err != nil {
+		t.Fatal(err)
+	}
+	created := time.Now().Add(-23*time.Hour - 40*time.Minute)
+	if err := os.Chtimes(filepath.Join(keys, harness.VaultKeys(t, keys)), created, created); err != nil {
 		t.Fatal(err)
 	}
 	var pipe *os.File

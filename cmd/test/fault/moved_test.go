@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"pinfold/cmd/internal/cli"
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/harness"
 )
@@ -160,4 +161,31 @@ func TestRestoreRehearsal(t *testing.T) {
 	s.leavesDestinations(func() {
 		wantFailure(t, cmdutil.ExitFailed, "has newer data", "backup", "--data", spare, "--out", s.backups)
 	})
+}
+
+// onOutput is a writer that passes each write to a function.
+type onOutput func(text string)
+
+func (f onOutput) Write(p []byte) (int, error) { f(string(p)); return len(p), nil }
+
+func TestRehearsalDuringBackup(t *testing.T) {
+	t.Parallel()
+	s := newBackedUpSite(t)
+	var backup *harness.Command
+	var stdout harness.Buffer
+	restore := []string{"restore", s.backups, "--data", t.TempDir(), "--key-copy", s.spare, "--without-withdrawals"}
+	code := cli.Run(t.Context(), restore, &stdout, onOutput(func(text string) {
+		if t.Log(text); strings.Contains(text, "reading the withdrawals lists") {
+			backup = harness.StartCommand(t, s.backUp()...)
+			harness.Await(t, "the backup to wait or end", func() bool {
+				return len(backup.Ended) > 0 || strings.Contains(backup.Stderr.String(), "waiting for another process")
+			})
+		}
+	}))
+	if code != cmdutil.ExitOK || !strings.Contains(stdout.String(), "1, hidden until") {
+		t.Fatalf("got exit code %d, want the card restored: %s", code, stdout.String())
+	}
+	if code := <-backup.Ended; code != cmdutil.ExitOK || !s.restorable(s.backups, s.spare) {
+		t.Errorf("the backup: exit code %d: %s", code, backup.Stderr.String())
+	}
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"pinfold/internal/domain/fact"
+	"pinfold/internal/platform/job"
 	"pinfold/internal/platform/retry"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
@@ -101,7 +102,9 @@ func (s *Source) Reasons() []string { return slices.Concat(*s.problems.Load(), *
 func (s *Source) Run(ctx context.Context) error {
 	var logged []string
 	for s.dir != "" && retry.Sleep(ctx, pollInterval) {
+		job.Begin(ctx)
 		_ = s.Refresh()
+		job.Report(ctx, nil) // Reasons reports the errors
 		problems := *s.problems.Load()
 		for _, problem := range problems {
 			if !slices.Contains(logged, problem) {

@@ -2,6 +2,7 @@ package destination
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -22,11 +23,15 @@ func Backups(keys string) (known []Dir, err error) {
 	return known, err
 }
 
-// CheckBackup returns an *UnavailableError or a *NotOwnerError if the path must not receive a backup. It changes nothing.
+// CheckBackup returns an *UnavailableError, a *NotOwnerError or [ErrHung] if the path must not receive a backup. It changes nothing.
 //
 // A recorded path must still lead to the recorded directory. A new path is accepted, unless the disk or the parent directory that it
 // shares with a recorded one is gone.
-func CheckBackup(keys, path string) error {
+func CheckBackup(ctx context.Context, keys, path string) error {
+	return Call(ctx, path, func(context.Context) error { return checkBackup(keys, path) })
+}
+
+func checkBackup(keys, path string) error {
 	path, err := filepath.Abs(path)
 	if err != nil {
 		return err
@@ -67,10 +72,8 @@ func (d Dir) forbids(path string) string {
 // UseBackup runs CheckBackup, creates the directory on first use, and stamps and records it. With adopt, it accepts whatever the path
 // leads to now, unless that has another owner. It reports whether the directory is new to this source.
 func UseBackup(ctx context.Context, keys, path string, adopt bool) (isNew bool, err error) {
-	if !adopt {
-		if err := CheckBackup(keys, path); err != nil {
-			return false, err
-		}
+	if err := CheckBackup(ctx, keys, path); err != nil && (!adopt || errors.Is(err, ErrHung) || ctx.Err() != nil) {
+		return false, err
 	}
 	// The lock is taken after this, so that a hanging mount cannot block backups to other disks.
 	dir, err := Claim(path)

@@ -111,3 +111,24 @@ func TestLinksOfACopy(t *testing.T) {
 	}
 	check(t, CheckLinks(data), TakeOverLinks(copied), CheckLinks(copied))
 }
+
+func TestRemountedShare(t *testing.T) {
+	const share = "fuse.sshfs nas:/events"
+	dir, other := t.TempDir(), t.TempDir()
+	for name, test := range map[string]struct {
+		recorded home
+		same     bool
+	}{
+		"remounted":                     {home{7, dir, share}, true},
+		"recorded by an older release":  {home{7, dir, ""}, true},
+		"renamed":                       {home{3, dir + ".old", share}, true},
+		"copied, with the same number":  {home{3, other, share}, false},
+		"copied from an absent path":    {home{7, dir + ".old", share}, false},
+		"copied from another share":     {home{3, dir, "fuse.sshfs old:/events"}, false},
+		"copied from the server's disk": {home{7, dir, stableVolume}, false},
+	} {
+		if got := test.recorded.is(home{3, dir, share}); got != test.same {
+			t.Errorf("%s: got %t, want %t", name, got, test.same)
+		}
+	}
+}

@@ -27,8 +27,10 @@ func resolve(path string) string {
 }
 
 // Inside reports whether path is dir or lies below it, after resolving symbolic links. Neither needs to exist.
-func Inside(path, dir string) bool {
-	relative, err := filepath.Rel(resolve(dir), resolve(path))
+func Inside(path, dir string) bool { return below(resolve(path), resolve(dir)) }
+
+func below(path, dir string) bool {
+	relative, err := filepath.Rel(dir, path)
 	return err == nil && filepath.IsLocal(relative)
 }
 

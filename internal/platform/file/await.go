@@ -20,9 +20,9 @@ func AwaitPart(ctx context.Context, path string, waiting func()) (f *os.File, er
 	return f, err
 }
 
-// AwaitShared takes a shared lock on an open file, and waits while another process holds an exclusive one.
-func AwaitShared(ctx context.Context, f *os.File) error {
-	return awaitUnlocked(ctx, nil, func() error { return Lock(f, true) })
+// AwaitShared takes a shared lock on an open file, and waits while another process holds an exclusive one. See [AwaitPart] for waiting.
+func AwaitShared(ctx context.Context, f *os.File, waiting func()) error {
+	return awaitUnlocked(ctx, waiting, func() error { return Lock(f, true) })
 }
 
 func awaitUnlocked(ctx context.Context, waiting func(), lock func() error) error {

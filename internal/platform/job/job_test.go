@@ -49,3 +49,22 @@ func TestEveryProblemHasARemedy(t *testing.T) {
 		}
 	}
 }
+
+func TestAJobThatHangsIsFailing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var m job.Monitor
+		resume := make(chan []string)
+		go func() { _ = m.Track(job.Secrets, job.Poll(func() []string { return <-resume }))(t.Context()) }()
+		after := func(d time.Duration, want ...job.Problem) {
+			t.Helper()
+			<-time.After(d)
+			if got := m.Failing(); !slices.Equal(got, want) {
+				t.Errorf("got %v, want %v", got, want)
+			}
+		}
+		after(job.HangLimit)
+		after(job.PollInterval, job.Secrets)
+		close(resume)
+		after(time.Second)
+	})
+}

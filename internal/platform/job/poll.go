@@ -15,6 +15,7 @@ const PollInterval = 5 * time.Second
 func Poll(reasons func() []string) func(context.Context) error {
 	return func(ctx context.Context) error {
 		for retry.Sleep(ctx, PollInterval) {
+			Begin(ctx)
 			var failure error
 			if all := reasons(); len(all) > 0 {
 				failure = errors.New(all[0])

@@ -11,7 +11,6 @@ import (
 	"log/slog"
 	"os"
 	"slices"
-	"time"
 
 	"golang.org/x/crypto/chacha20poly1305"
 
@@ -22,33 +21,6 @@ import (
 // The key copy is an optional second directory that holds the same vault keys as the key directory. Its location is recorded in the key
 // directory, so every rotation maintains it, whichever process runs the rotation.
 
-// copyTimeout limits work in the key copy, so that a hanging mount cannot block a rotation.
-const copyTimeout = 30 * time.Second
-
-// copying is held during work in a key copy. It keeps abandoned calls on a hanging mount from piling up.
-var copying = make(chan struct{}, 1)
-
-func withCopyTimeout(ctx context.Context, path string, work func() error) error {
-	timeout := time.After(copyTimeout)
-	done := make(chan error, 1)
-	for acquire := copying; ; {
-		select {
-		case acquire <- struct{}{}:
-			acquire = nil
-			go func() {
-				defer func() { <-copying }()
-				done <- work()
-			}()
-		case err := <-done:
-			return err
-		case <-timeout:
-			return &destination.UnavailableError{Path: path, Reason: fmt.Sprintf("did not respond within %v", copyTimeout)}
-		case <-ctx.Done():
-			return ctx.Err()
-		}
-	}
-}
-
 // SyncCopy brings the key copy up to date. The argument keys is the path of the key directory. SyncCopy durably copies the current daily
 // keys and destroys older ones in the copy. It saves its success or failure in the key directory as the key copy's status. It does nothing
 // if no key copy is configured, and fails without a change if the key directory is not the key copy's owner.
@@ -58,7 +30,7 @@ func SyncCopy(ctx context.Context, keys string) error {
 		return nil
 	}
 	if err == nil {
-		err = withCopyTimeout(ctx, dir.Path, func() error {
+		err = destination.Call(ctx, dir.Path, func(ctx context.Context) error {
 			if err := dir.Check(); err != nil {
 				return err
 			}
@@ -117,10 +89,12 @@ func adoptKeyCopy(ctx context.Context, keys, path string, logger *slog.Logger) e
 		return err
 	}
 	var dir destination.Dir
-	if err := withCopyTimeout(ctx, path, func() (err error) {
+	var sameDisk bool
+	if err := destination.Call(ctx, path, func(ctx context.Context) (err error) {
 		if dir, err = destination.Claim(path); err != nil {
 			return err
 		}
+		sameDisk = destination.SameFileSystem(dir.Path, keys)
 		if dir.ID != previous.ID {
 			if err := checkSameVault(keys, dir.Path); err != nil {
 				return err
@@ -133,7 +107,7 @@ func adoptKeyCopy(ctx context.Context, keys, path string, logger *slog.Logger) e
 	if err := destination.SetKeyCopy(keys, dir); err != nil {
 		return err
 	}
-	if destination.SameFileSystem(dir.Path, keys) {
+	if sameDisk {
 		logger.Warn("the key copy is on the same file system as the key: check that the right disk is mounted", "dir", dir.Path)
 	}
 	if previous.Path != "" && previous.ID != dir.ID {
@@ -158,7 +132,7 @@ func DropCopy(ctx context.Context, keys string, logger *slog.Logger) error {
 // emptyKeyCopy destroys the keys in a former key copy, unless it has another owner. Its disk may be gone for good, so a failure is only
 // logged.
 func emptyKeyCopy(ctx context.Context, keys string, dir destination.Dir, logger *slog.Logger) {
-	err := withCopyTimeout(ctx, dir.Path, func() error {
+	err := destination.Call(ctx, dir.Path, func(context.Context) error {
 		if err := dir.Check(); err != nil {
 			return err
 		}
@@ -188,7 +162,8 @@ func updateCopy(ctx context.Context, keys string, dir destination.Dir) error {
 	if ownErr == nil && copiedErr == nil && slices.Equal(own, copied) {
 		begin = dir.Own
 	}
-	if err := begin(ctx, keys); err != nil {
+	// If the disk hung, the operator may have moved the key copy meanwhile. A key that was copied here now would never be destroyed.
+	if err := cmp.Or(begin(ctx, keys), ctx.Err()); err != nil {
 		return err
 	}
 	return errors.Join(mirrorKeys(keys, dir.Path), destroySuperseded(dir.Path, KeyLife))

@@ -105,7 +105,7 @@ func (c *BackupCommand) Run(s *cmdutil.Env) error {
 		return err
 	}
 	// Scripts move or delete a backup and then reuse its path. The key is kept, so that a moved backup still restores its cards.
-	gone, _ := errors.AsType[*destination.UnavailableError](destination.CheckBackup(job.Keys, c.Out))
+	gone, _ := errors.AsType[*destination.UnavailableError](destination.CheckBackup(s.Ctx, job.Keys, c.Out))
 	replaced := gone != nil && gone.SameDisk && !c.Adopt
 	if replaced {
 		s.Logger.Warn("the backup directory was moved or deleted, but its disk is present: backing up to the same path", "dir", c.Out)
@@ -150,14 +150,16 @@ type Job struct {
 
 // Run makes the backup and records the outcome, which gateways report.
 func (j Job) Run(ctx context.Context, logConn, vaultConn *nats.Conn) (backup.Taken, error) {
+	stopWatching := destination.WatchBackup(j.Keys, j.Out)
 	done, err := j.take(ctx, logConn, vaultConn)
-	if err != nil && ctx.Err() != nil {
-		return done, err
-	}
 	if err == nil {
 		if err := eventdir.BackUpSetup(j.Data, j.Out); err != nil {
 			j.Logger.Warn("the backup is complete, but it lacks some of the current settings, rules and branding", "error", err)
 		}
+	}
+	stopWatching()
+	if err != nil && ctx.Err() != nil {
+		return done, err
 	}
 	if err := destination.BackupJob.Report(j.Keys, err); err != nil {
 		j.Logger.Warn("could not record the outcome of the backup for monitoring", "error", err)
@@ -185,7 +187,7 @@ func (j Job) take(ctx context.Context, logConn, vaultConn *nats.Conn) (backup.Ta
 		Withdrawals: j.Lists, CreatedBy: cmdutil.Version(), Now: clock, KeepKey: j.KeepKey,
 	}, j.Out)
 	if err == nil { // stamp the directory again, so that it is also ahead of a snapshot that was taken during the backup
-		_, err = destination.UseBackup(ctx, j.Keys, j.Out, false)
+		_, err = destination.UseBackup(context.WithoutCancel(ctx), j.Keys, j.Out, false)
 	}
 	return done, err
 }

@@ -24,22 +24,21 @@ func CheckKeyCopy(path, keys, data, backup string) error {
 	if path = cmp.Or(path, recorded.Path); path == "" {
 		return nil
 	}
-	for _, dir := range []string{data, keys} {
-		if dir != "" && destination.Inside(path, dir) {
-			return fmt.Errorf("key copy %s is inside %s and would be lost with it: choose a directory on another disk", path, dir)
-		}
-	}
-	backups := []destination.Dir{{Path: backup}}
+	dirs := []string{data, keys, backup}
 	if path != recorded.Path {
 		earlier, _ := destination.Backups(keys)
-		backups = append(backups, earlier...)
-	}
-	for _, dir := range backups {
-		if dir.Path != "" && destination.Inside(path, dir.Path) {
-			return fmt.Errorf("key copy %s is inside the backup directory %s, so every copy of the backup could decrypt erased cards: choose separate directories", path, dir.Path)
+		for _, dir := range earlier {
+			dirs = append(dirs, dir.Path)
 		}
 	}
-	return nil
+	switch i := destination.FirstContaining(path, dirs); {
+	case i < 0:
+		return nil
+	case dirs[i] == data || dirs[i] == keys:
+		return fmt.Errorf("key copy %s is inside %s and would be lost with it: choose a directory on another disk", path, dirs[i])
+	default:
+		return fmt.Errorf("key copy %s is inside the backup directory %s, so every copy of the backup could decrypt erased cards: choose separate directories", path, dirs[i])
+	}
 }
 
 // keyDirFlags select the directory that holds the vault keys.

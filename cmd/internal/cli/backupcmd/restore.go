@@ -72,6 +72,13 @@ func (c *RestoreCommand) Run(s *cmdutil.Env) error {
 	if err := c.checkLinks(); err != nil {
 		return err
 	}
+	release, err := backup.Hold(s.Ctx, c.Backup, func(lock string) {
+		fmt.Fprintf(s.Stderr, "Waiting for a running backup. If its server is lost, delete %s and restore again.\n", lock)
+	})
+	if err != nil {
+		return cmdutil.Interrupted(err)
+	}
+	defer release()
 	from, err := backup.Open(s.Ctx, c.Backup)
 	if err != nil {
 		return cmdutil.Interrupted(err)

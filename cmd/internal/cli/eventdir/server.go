@@ -47,7 +47,7 @@ func Announce(ctx context.Context, dir string, server Server) (io.Closer, error)
 	if err != nil {
 		return nil, err
 	}
-	if err := file.AwaitShared(ctx, record); err != nil {
+	if err := file.AwaitShared(ctx, record, nil); err != nil {
 		return nil, errors.Join(err, record.Close())
 	}
 	return record, nil

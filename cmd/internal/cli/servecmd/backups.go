@@ -153,7 +153,7 @@ func (b *backups) loop(ctx context.Context, nc *nats.Conn, endGrace func()) {
 		return
 	}
 	for {
-		if start, rotate := b.due(last); start {
+		if start, rotate := b.due(ctx, last); start {
 			last = b.attempt(ctx, nc, last, rotate)
 			if ctx.Err() == nil {
 				b.attempted.Store(true)
@@ -174,15 +174,16 @@ type backupAttempt struct {
 }
 
 // due reports whether a backup should start now, and whether it should rotate the key.
-func (b *backups) due(last backupAttempt) (start, rotate bool) {
+func (b *backups) due(ctx context.Context, last backupAttempt) (start, rotate bool) {
 	_, unavailable := errors.AsType[*destination.UnavailableError](last.err)
-	if _, notOwner := errors.AsType[*destination.NotOwnerError](last.err); unavailable || notOwner || !time.Now().Before(last.next) {
+	_, notOwner := errors.AsType[*destination.NotOwnerError](last.err)
+	if unavailable || notOwner || errors.Is(last.err, destination.ErrHung) || !time.Now().Before(last.next) {
 		return true, true
 	}
 	if last.err != nil {
 		return false, false
 	}
-	if keydir.RotationDue(b.keys) || destination.CheckBackup(b.keys, b.Backup) != nil {
+	if keydir.RotationDue(b.keys) || destination.CheckBackup(ctx, b.keys, b.Backup) != nil {
 		return true, true
 	}
 	// Another process has rotated the key, so the backup's cards are undecryptable. Rotating again would do the same to its backup.

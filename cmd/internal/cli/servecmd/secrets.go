@@ -36,6 +36,7 @@ func (c *UpCommand) keepSecrets(ctx context.Context, logger *slog.Logger) error 
 	ticker := time.NewTicker(renewTokenEvery)
 	defer ticker.Stop()
 	for now := time.Now(); ; {
+		job.Begin(ctx)
 		err := errors.Join(access.RenewOperatorToken(c.keys(), c.Games, localDesk, now), turnOldKeys(c.keys(), now))
 		if job.Report(ctx, err); err != nil {
 			logger.Warn("could not renew the operator token or rotate the keys: the previous ones stay in use", "error", err)

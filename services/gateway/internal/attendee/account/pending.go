@@ -37,6 +37,7 @@ func (h *Handler) RunActions(ctx context.Context) error {
 		if h.Vault.Ready() != nil {
 			continue
 		}
+		job.Begin(ctx)
 		err := h.PerformDue(ctx)
 		if job.Report(ctx, err); err == nil {
 			failures = 0

@@ -136,6 +136,7 @@ func (s *Authenticator) RefreshSecrets(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		}
+		job.Begin(ctx)
 		err := s.reloadSecrets()
 		job.Report(ctx, err)
 		now := ""

@@ -37,6 +37,7 @@ func (s *Authenticator) RevokeDenied(ctx context.Context) error {
 		if slices.Equal(list, applied) && time.Since(appliedAt) < revokeAgain || s.vault.ReadyNow() != nil {
 			continue
 		}
+		job.Begin(ctx)
 		revoked, err := codestore.RevokeDenied(ctx, s.vault, s.now())
 		err = errors.Join(err, staffstore.RevokeDenied(ctx, s.vault, s.Staff()))
 		if job.Report(ctx, err); err != nil {

@@ -1,0 +1,5 @@
+//go:build !linux
+
+package destination
+
+func volume(string) string { return "" }
