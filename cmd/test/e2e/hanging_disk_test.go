@@ -37,7 +37,7 @@ func TestHangingDisks(t *testing.T) {
 
 	const figures = " invited=0 mailed=0 joined=0 met=0:"
 	w := harness.StartUp(t, data, flags)
-	wantOverview(t, w, "OPEN"+figures+" backup_failed key_copy_failed")
+	wantOverview(t, w, "OPEN"+figures+" local_links backup_failed key_copy_failed")
 	w.Stop()
 
 	w = harness.StartUp(t, data, flags)
