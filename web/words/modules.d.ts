@@ -291,6 +291,12 @@ declare module "*/words/board/look.js" {
 		"found": Template<"n">;
 		"importTitle": Template<"file">;
 		"line": Template<"n">;
+		"links": {
+			"address": Template<"n">;
+			"label": Template<"n">;
+			"loss": Template<"label" | "url">;
+			"problems": Phrases<"address" | "credentials" | "label" | "long_address" | "not_https" | "too_many">;
+		} & Phrases<"about" | "open" | "save" | "title">;
 		"maybeHeader": Template<"line">;
 		"memberUnit": Template<"n">;
 		"membersLeave": Template<"n" | "name">;
@@ -461,6 +467,7 @@ declare module "*/words/board/main.js" {
 		"qrTapAt": Template<"time">;
 		"reasons": Phrases<"compromised" | "error" | "faulty" | "fraud" | "lost" | "returned">;
 		"refusals": Phrases<"REFUSAL_BLOCKED" | "REFUSAL_CLOSED" | "REFUSAL_EXPIRED" | "REFUSAL_RETIRED_PIN" | "REFUSAL_REVOKED" | "REFUSAL_SAME_WEARER" | "REFUSAL_UNFRIENDED" | "REFUSAL_UNPAIRED_PIN">;
+		"scannedAt": Template<"time">;
 		"session": Template<"pin" | "time">;
 		"sessions": Template<"n">;
 		"silent": Template<"time">;
@@ -480,7 +487,7 @@ declare module "*/words/board/main.js" {
 		};
 		"type": Template<"end">;
 		"until": Template<"time">;
-	} & Phrases<"about" | "already" | "award" | "back" | "cancelled" | "changedElsewhere" | "checkByInvitation" | "checkByTimeline" | "close" | "codeQR" | "codeUntilClose" | "copyLink" | "diskFull" | "else" | "erased" | "findFirst" | "forget" | "friendships" | "halves" | "hardware" | "identityChecked" | "joined" | "joinedMeanwhile" | "lastHour" | "localLink" | "lostPhone" | "mailFails" | "mayNotFind" | "more" | "near" | "no" | "noMatch" | "nobody" | "notArrived" | "notFound" | "notJoined" | "notRetired" | "only" | "onlyNear" | "pageFailed" | "parts" | "reason" | "recoverHint" | "refused" | "reinstateHint" | "reissueHint" | "requestExpired" | "retired" | "revoked" | "separator" | "serverFailed" | "showInvitation" | "software" | "steps" | "tapMissing" | "taps" | "timeUnknown" | "timeline" | "title" | "unavailable" | "unknownEvent" | "unnamed" | "unpaired" | "unpairedMeans" | "waiting" | "wanted" | "well" | "who" | "whoByID" | "worn">;
+	} & Phrases<"about" | "already" | "award" | "back" | "cancelled" | "changedElsewhere" | "checkByInvitation" | "checkByTimeline" | "close" | "codeQR" | "codeUntilClose" | "copyLink" | "diskFull" | "else" | "erased" | "findFirst" | "forget" | "friendships" | "halves" | "hardware" | "identityChecked" | "joined" | "joinedMeanwhile" | "lastHour" | "localLink" | "lostPhone" | "mailFails" | "mayNotFind" | "more" | "near" | "no" | "noMatch" | "nobody" | "notArrived" | "notFound" | "notJoined" | "notRetired" | "only" | "onlyNear" | "pageFailed" | "parts" | "reason" | "recoverHint" | "redirected" | "refused" | "reinstateHint" | "reissueHint" | "requestExpired" | "retired" | "revoked" | "separator" | "serverFailed" | "showInvitation" | "software" | "steps" | "tapMissing" | "taps" | "timeUnknown" | "timeline" | "title" | "unavailable" | "unknownEvent" | "unnamed" | "unpaired" | "unpairedMeans" | "waiting" | "wanted" | "well" | "who" | "whoByID" | "worn">;
 	export default words;
 }
 
@@ -541,6 +548,10 @@ declare module "*/words/board/overview.js" {
 			"walk_ins_short": [Template<"n">, string];
 			"witness_failed": [string, string];
 		};
+		"clock": {
+			"shows": Template<"time">;
+			"times": Template<"device" | "server">;
+		} & Phrases<"anyway" | "confirm" | "differs" | "jumped" | "risk">;
 		"finishOn": Template<"day">;
 		"lastBackup": Template<"when">;
 		"mayChange": Template<"time">;
@@ -562,6 +573,7 @@ declare module "*/words/board/overview.js" {
 			"look": [string, string];
 			"poster": [string, string];
 			"print": [string, string];
+			"privacy": [string, string];
 			"remind": [string, string];
 			"report": [string, string];
 			"send": [string, string];
@@ -653,7 +665,7 @@ declare module "*/words/board/results.js" {
 			"keptItems": [string, string, string, string];
 			"possible": Template<"time">;
 			"steps": [string, string];
-		} & Phrases<"about" | "action" | "adviceUndated" | "confirm" | "copies" | "destroyed" | "destroys" | "first" | "interrupted" | "keeps" | "kept" | "keyCopy" | "mayLeave" | "mistyped" | "more" | "noReport" | "refused" | "soon" | "summary" | "title" | "type" | "word" | "yes">;
+		} & Phrases<"about" | "action" | "adviceUndated" | "clockJumped" | "confirm" | "copies" | "destroyed" | "destroys" | "first" | "interrupted" | "keeps" | "kept" | "keyCopy" | "mayLeave" | "mistyped" | "more" | "noReport" | "refused" | "soon" | "summary" | "title" | "type" | "word" | "yes">;
 		"finishedOn": Template<"day">;
 		"opens": Template<"when">;
 	} & Phrases<"closed" | "finishing" | "notFinished" | "open">;
@@ -662,7 +674,7 @@ declare module "*/words/board/results.js" {
 
 declare module "*/words/board/rules.js" {
 	const words: {
-		"consequences": Phrases<"closes_now" | "closes_sooner" | "collectibles_later" | "collectibles_removed" | "collectibles_reordered" | "collectibles_sooner" | "medal_lowered" | "medal_raised" | "never_closes" | "opens_later" | "opens_now" | "pauses" | "qr_off" | "renamed" | "reopens" | "results_stay" | "translation_kept" | "uploads_end" | "uploads_resume" | "zone_moves">;
+		"consequences": Phrases<"closes_now" | "closes_sooner" | "collectibles_later" | "collectibles_removed" | "collectibles_reordered" | "collectibles_sooner" | "first_day_moves" | "medal_lowered" | "medal_raised" | "never_closes" | "opens_later" | "opens_now" | "pauses" | "qr_off" | "renamed" | "reopens" | "results_stay" | "translation_kept" | "uploads_end" | "uploads_resume" | "zone_moves">;
 		"counts": Phrases<"closes_now" | "collectibles_removed" | "medal_lowered" | "medal_raised" | "reopens">;
 		"differences": Phrases<"added" | "closes" | "collectible" | "opens" | "order" | "removed">;
 		"from": Template<"day">;
@@ -686,12 +698,19 @@ declare module "*/words/board/rules.js" {
 			"remove": Template<"n">;
 			"up": Template<"n">;
 		};
+		"schedule": {
+			"inNewZone": Template<"time">;
+			"kinds": Phrases<"announcement" | "place" | "trading">;
+			"stays": Template<"time">;
+			"warnings": Phrases<"has_copies" | "outside" | "past" | "unavailable">;
+		} & Phrases<"move" | "signs" | "title">;
 		"setup": {
 			"badValue": Template<"problem">;
 			"interrupted": Template<"file">;
 			"replaces": Template<"name">;
 			"takeName": Template<"name">;
-		} & Phrases<"about" | "collecting" | "corrupt" | "download" | "load" | "loaded" | "loading" | "newer" | "reading" | "refused" | "replace" | "stale" | "title" | "unsaved" | "wrongFile">;
+		} & Phrases<"about" | "collecting" | "corrupt" | "download" | "load" | "loaded" | "loading" | "newer" | "printAgain" | "reading" | "refused" | "replace" | "stale" | "title" | "unsaved" | "wrongFile">;
+		"staffEndEarly": Template<"n">;
 		"until": Template<"day">;
 		"useZone": Template<"zone">;
 		"whichZone": Template<"zones">;
@@ -836,7 +855,7 @@ declare module "*/words/companion.js" {
 		"used": Template<"date">;
 		"views": Phrases<"awards" | "connect" | "design" | "friends" | "me" | "recap" | "scan" | "steps" | "tap" | "trade">;
 		"waits": Template<"date">;
-	} & Phrases<"accept" | "addDevice" | "alreadyFriends" | "another" | "anotherMeans" | "asked" | "backToMe" | "block" | "blockAndReport" | "blockAsk" | "blockMeans" | "blocked" | "bluetooth" | "checking" | "close" | "closed" | "code" | "codeNotUsed" | "codeQR" | "connect" | "connectMeans" | "connectTitle" | "copyLink" | "damagedCode" | "damagedOffer" | "data" | "deletedAfterEvent" | "deletedAnyTime" | "deskFinds" | "deskFindsBy" | "devices" | "done" | "download" | "earlierAccount" | "end" | "ended" | "endedMeans" | "erase" | "eraseAsk" | "eraseNow" | "erased" | "erasedMeans" | "export" | "formerFriend" | "goodToKnow" | "hardwarePin" | "haveAccount" | "ignore" | "interrupted" | "joinFirst" | "joinedBefore" | "joinedBeforeHelp" | "keepAccess" | "keepAccount" | "keepContacts" | "link" | "lost" | "lostAsk" | "lostMeans" | "lostNext" | "lostNow" | "more" | "moved" | "myQR" | "needsCode" | "needsConnection" | "newRecoveryLink" | "no" | "noLink" | "nobodyBlocked" | "notACode" | "notNow" | "notYou" | "offline" | "openAccount" | "otherAccount" | "otherPhone" | "ownCode" | "ownOffer" | "pasteLink" | "phonePin" | "phonePinMeans" | "pinAway" | "pinDisconnected" | "pinNear" | "press" | "problem" | "problemTitle" | "proceed" | "received" | "reconnect" | "recovered" | "recoveryFile" | "recoveryLink" | "recoveryLinkMeans" | "refuse" | "remindActs" | "remindCard" | "remindDevice" | "remindLink" | "remove" | "removeAsk" | "removed" | "replaceLink" | "replaceLinkAsk" | "replaceLinkMeans" | "replaceLost" | "retry" | "saveLink" | "scanMe" | "scannedPerson" | "secondInvitation" | "sent" | "sessions" | "shareLink" | "shareTitle" | "showMyQR" | "showName" | "showNameMeans" | "signIn" | "signingIn" | "someone" | "supportID" | "supportIDMeans" | "switchAccount" | "switchAsk" | "switchMeans" | "thisApp" | "thisPhone" | "unavailable" | "unblock" | "useCode" | "usualBrowser" | "welcome" | "worksAnHour" | "worksOnce" | "youBlocked">;
+	} & Phrases<"accept" | "addDevice" | "alreadyFriends" | "another" | "anotherMeans" | "asked" | "backToMe" | "block" | "blockAndReport" | "blockAsk" | "blockMeans" | "blocked" | "bluetooth" | "checking" | "close" | "closed" | "code" | "codeNotUsed" | "codeQR" | "connect" | "connectMeans" | "connectTitle" | "copyLink" | "damagedCode" | "damagedOffer" | "data" | "deletedAfterEvent" | "deletedAnyTime" | "deskFinds" | "deskFindsBy" | "devices" | "done" | "download" | "earlierAccount" | "end" | "ended" | "endedMeans" | "erase" | "eraseAsk" | "eraseNow" | "erased" | "erasedMeans" | "export" | "formerFriend" | "goodToKnow" | "hardwarePin" | "haveAccount" | "ignore" | "interrupted" | "joinFirst" | "joinedBefore" | "joinedBeforeHelp" | "keepAccess" | "keepAccount" | "keepContacts" | "link" | "lost" | "lostAsk" | "lostMeans" | "lostNext" | "lostNow" | "more" | "moved" | "myQR" | "needsCode" | "needsConnection" | "newRecoveryLink" | "no" | "noLink" | "nobodyBlocked" | "notACode" | "notNow" | "notYou" | "offline" | "openAccount" | "otherAccount" | "otherPhone" | "ownCode" | "ownOffer" | "pasteLink" | "phonePin" | "phonePinMeans" | "pinAway" | "pinDisconnected" | "pinNear" | "press" | "problem" | "problemTitle" | "proceed" | "received" | "reconnect" | "recordKeeps" | "recovered" | "recoveryFile" | "recoveryLink" | "recoveryLinkMeans" | "refuse" | "remindActs" | "remindCard" | "remindDevice" | "remindLink" | "remove" | "removeAsk" | "removed" | "replaceLink" | "replaceLinkAsk" | "replaceLinkMeans" | "replaceLost" | "retry" | "saveLink" | "scanMe" | "scannedPerson" | "secondInvitation" | "sent" | "sessions" | "shareLink" | "shareTitle" | "showMyQR" | "showName" | "showNameMeans" | "signIn" | "signingIn" | "someone" | "staffReads" | "supportID" | "supportIDMeans" | "switchAccount" | "switchAsk" | "switchMeans" | "thisApp" | "thisPhone" | "unavailable" | "unblock" | "useCode" | "usualBrowser" | "welcome" | "worksAnHour" | "worksOnce" | "youBlocked">;
 	export default words;
 }
 

@@ -497,6 +497,8 @@ type Attention_builder struct {
 
 	// The problem. Later releases may add codes.
 	//
+	// `clock_jumped` means that scheduled work waits until the clock is fixed or `OperatorService.CorrectTime` confirms it.
+	//
 	// The server: `disk_low`, `backup_failed`, `key_copy_failed`, `key_copy_survives`, `no_backup`, `backup_old`,
 	// `local_links`, `walk_ins_full` and `walk_ins_short`. Its other background jobs: `storage_failed`, `service_failed`,
 	// `certificate_failed`, `clock_failed`, `rotation_failed`, `secrets_failed`, `clean_up_failed`, `sending_failed`,

@@ -38,7 +38,7 @@ const (
 	Stage_STAGE_FINISHING Stage = 5
 	// `OperatorService.FinishGames` began but did not complete. Call it again.
 	Stage_STAGE_FINISH_INTERRUPTED Stage = 6
-	// The personal data and its key are destroyed.
+	// The vault's encrypted records and their key are destroyed. The log remains.
 	Stage_STAGE_FINISHED Stage = 7
 )
 
