@@ -154,11 +154,12 @@ func (s *Source) refresh() error {
 		e.Teams[i].Picture = s.content(teamPictureRole + role(team.ID))
 	}
 	e.EditionPictures = s.editionPictures()
+	e.Links = decodeLinks(s.content(linksRole))
 	s.description.Store(s.describe(e))
 	old := s.current.Load()
 	if !old.follows(r) || old.Accent != e.Accent || !bytes.Equal(old.Logo, e.Logo) || old.LogoHasName != e.LogoHasName ||
 		!maps.EqualFunc(old.Pictures, e.Pictures, bytes.Equal) || !slices.EqualFunc(old.Teams, e.Teams, Team.equal) ||
-		!maps.EqualFunc(old.EditionPictures, e.EditionPictures, bytes.Equal) {
+		!maps.EqualFunc(old.EditionPictures, e.EditionPictures, bytes.Equal) || !slices.Equal(old.Links, e.Links) {
 		e.teams = indexTeams(e.Teams)
 		s.current.Store(e)
 	}
