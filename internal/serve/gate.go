@@ -35,7 +35,7 @@ func throughGate(g Gate) grpc.UnaryServerInterceptor {
 			return nil, err
 		}
 		defer leave()
-		if err := g.Ask(ctx, req); err != nil {
+		if err := checkRequest(ctx, g, req); err != nil {
 			return nil, err
 		}
 		response, err := handler(ctx, req)

@@ -50,7 +50,7 @@ func (s *gatedStream) RecvMsg(m any) error {
 		if err := s.refusal(); err != nil {
 			return err
 		}
-		return s.gate.Ask(s.ctx, m)
+		return checkRequest(s.ctx, s.gate, m)
 	})
 }
 

@@ -114,14 +114,16 @@ func TestBoardRules(t *testing.T) {
 	e.Fixture, e.url = harness.StartUp(t, t.TempDir(), func(c *servecmd.UpCommand) { c.HTTP = address }), "http://"+address
 	next := e.organiser("ana")
 	next.opens("Dates and awards")
-	for remedy, content := range map[string]string{
-		"not a set-up file":     "name,email\n",
-		"incomplete or corrupt": setup[:len(setup)/2],
-		"newer Pinfold":         strings.Replace(setup, `"version": 1`, `"version": 2`, 1),
-		"Gold: Enter at least":  strings.Replace(setup, `"gold": "12"`, `"gold": "2"`, 1),
+	manySeries := `"trading": {"places": [], "series": [` + strings.Repeat(`{"editions": []},`, 1000) + `{"editions": []}]}, `
+	for _, bad := range []struct{ remedy, content string }{
+		{"incomplete or corrupt", "{" + manySeries + setup[1:]},
+		{"not a set-up file", "name,email\n"},
+		{"incomplete or corrupt", setup[:len(setup)/2]},
+		{"newer Pinfold", strings.Replace(setup, `"version": 1`, `"version": 2`, 1)},
+		{"Gold: Enter at least", strings.Replace(setup, `"gold": "12"`, `"gold": "2"`, 1)},
 	} {
-		next.choosesFile("#setup-file", "bad.json", content)
-		next.reads(remedy)
+		next.choosesFile("#setup-file", "bad.json", bad.content)
+		next.reads(bad.remedy)
 	}
 	logo := fmt.Sprintf(`"logo": %q, "logoHasName": true`, base64.StdEncoding.EncodeToString([]byte(plainPNG(color.Black))))
 	next.choosesFile("#setup-file", "setup.json", "\ufeff"+strings.Replace(setup, `"logo": ""`, logo, 1))

@@ -129,6 +129,9 @@ func fieldsOf(r *fact.Rules) []field {
 	}
 }
 
+// maxKeys limits the work on an object with many unknown or repeated keys.
+const maxKeys = 100
+
 // readObject reads the object at the path, which must hold the fields, and nothing else. The value must be valid JSON.
 func readObject(path string, value []byte, fields []field) error {
 	decoder := json.NewDecoder(bytes.NewReader(value))
@@ -137,7 +140,10 @@ func readObject(path string, value []byte, fields []field) error {
 	}
 	var problems error
 	seen := map[string]bool{}
-	for decoder.More() {
+	for keys := 0; decoder.More(); keys++ {
+		if keys == maxKeys {
+			return broken(path, value, fmt.Sprintf("must have at most %d keys", maxKeys))
+		}
 		key, err := readField(decoder, path, fields)
 		if seen[key] && err == nil {
 			err = fmt.Errorf("%.80s: must appear only once", join(path, key))
@@ -277,6 +283,9 @@ func sports(into *[]fact.Sport) reader {
 		}
 		if err := json.Unmarshal(value, &items); err != nil {
 			return err
+		}
+		if len(items) > MaxSports {
+			return fmt.Errorf("%s: has %d entries: must have 1 to %d", path, len(items), MaxSports)
 		}
 		list := make([]fact.Sport, len(items))
 		var problems error

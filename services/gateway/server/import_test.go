@@ -208,7 +208,5 @@ func TestUpdateInvitationsRefusesBadInput(t *testing.T) {
 		_, err := f.update(good, bad)
 		f.fails(err, gatewayv1.Reason_REASON_MALFORMED)
 	}
-	_, err := f.update(make([]change, 201)...)
-	f.fails(err, gatewayv1.Reason_REASON_UPLOAD_TOO_LARGE)
 	f.wantChecked(ana.GetCode(), "UNUSED Ana")
 }

@@ -19,15 +19,9 @@ import (
 	"pinfold/services/gateway/internal/core/rpcerr"
 )
 
-// maxNames limits the wearers in one call of GetNames. It is the longest page of a leaderboard or a timeline.
-const maxNames = 500
-
 // GetNames implements NameService. The role support gets what FindInvitations and GetModeration return, and the role audit gets what
 // ListConsents returns. A corrupt record counts as empty.
 func (h *Handler) GetNames(ctx context.Context, req *gatewayv1.GetNamesRequest) (*gatewayv1.GetNamesResponse, error) {
-	if n := len(req.GetWearers()); n > maxNames {
-		return nil, serve.Malformed("wearers", fmt.Errorf("%d ids: want at most %d", n, maxNames))
-	}
 	if err := h.Vault.CatchUp(ctx); err != nil {
 		return nil, rpcerr.FromVault(err)
 	}

@@ -5,13 +5,10 @@ import (
 	"fmt"
 	"time"
 
-	"google.golang.org/grpc/codes"
-
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/kv"
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/gate"
-	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault/codestore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
@@ -22,10 +19,6 @@ import (
 // RegisterPins implements OperatorService.
 func (h *Handler) RegisterPins(ctx context.Context, req *gatewayv1.RegisterPinsRequest) (*gatewayv1.RegisterPinsResponse, error) {
 	pins := req.GetPins()
-	if len(pins) > eventlog.MaxBatch {
-		return nil, serve.Errorf(codes.InvalidArgument, gatewayv1.Reason_REASON_UPLOAD_TOO_LARGE,
-			"pins: %d: exceeds the limit of %d per request", len(pins), eventlog.MaxBatch)
-	}
 	ids := make([]fact.PinID, len(pins))
 	keys := make([]fact.PublicKey, len(pins))
 	for i, p := range pins {

@@ -23,10 +23,19 @@ import { confirmChange, reviewOf } from "./review.js";
 const format = "pinfold-setup", version = 1;
 /** More than the 32 MiB of pictures that an event can store take as text. */
 const maxBytes = 64 << 20;
+/** An event has at most this many editions, and fewer collectibles and teams. */
+const maxEntries = 1000;
 /** The rules that loading replaces. */
 const loaded = /** @type {const} */ (["bronze", "silver", "gold", "collectibles", "starterCollectibles", "friendsPerCollectible", "stepGoal", "graceHours", "qrTaps"]);
 /** The draft that holds the file's name while it is being applied. */
 const unfinished = "set-up";
+
+/** Whether a list or map is longer than any event's. @param {Setup} setup */
+function hasLongList({ rules, look, trading }) {
+	const isLong = (/** @type {any} */ list) => Object.keys(list ?? {}).length > maxEntries;
+	return [rules.collectibles, look.teams, look.pictures, look.links, trading?.series, trading?.places, trading?.pictures].some(isLong)
+		|| isLong(trading?.series?.flatMap?.((/** @type {any} */ series) => series?.editions));
+}
 
 /** @param {File} file @returns {Promise<Setup>} */
 async function readSetup(file) {
@@ -43,7 +52,7 @@ async function readSetup(file) {
 	if (setup.version > version) throw new Error(words.setup.newer);
 	const complete = setup.version === version && setup.look instanceof Object && (setup.look.teams ?? []).every?.((/** @type {unknown} */ team) => team instanceof Object)
 		&& "mail" in setup && typeof setup.rules?.name === "string" && loaded.every(key => setup.rules[key] != null);
-	if (!complete) throw new Error(words.setup.corrupt);
+	if (!complete || hasLongList(setup)) throw new Error(words.setup.corrupt);
 	return setup;
 }
 

@@ -3,12 +3,9 @@ package invitation
 import (
 	"fmt"
 
-	"google.golang.org/grpc/codes"
 	"google.golang.org/protobuf/proto"
 
 	"pinfold/internal/organiser/attendees"
-	"pinfold/internal/serve"
-	"pinfold/internal/vault/invitationstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -25,12 +22,3 @@ func EncodeDetails(a *gatewayv1.Attendee) ([]byte, error) {
 
 // MaxIdentity is the longest identity, in bytes.
 const MaxIdentity = 1024
-
-// CheckBatchSize refuses a request with too many items in the field.
-func CheckBatchSize(field string, items int) error {
-	if items > invitationstore.MaxInvitations {
-		return serve.Errorf(codes.InvalidArgument, gatewayv1.Reason_REASON_UPLOAD_TOO_LARGE,
-			"%s: %d: exceeds the limit of %d per request", field, items, invitationstore.MaxInvitations)
-	}
-	return nil
-}

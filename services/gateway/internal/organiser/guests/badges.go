@@ -62,10 +62,6 @@ func (h *Handler) CreateBadges(ctx context.Context, req *gatewayv1.CreateBadgesR
 }
 
 func parseBadges(given []*gatewayv1.NewBadge) (batch []badgestore.NewBadge, err error) {
-	if len(given) > badgestore.MaxNewBadges {
-		return nil, serve.Errorf(codes.InvalidArgument, gatewayv1.Reason_REASON_UPLOAD_TOO_LARGE,
-			"badges: %d: exceeds the limit of %d per request", len(given), badgestore.MaxNewBadges)
-	}
 	seen := map[badge.ID]bool{{}: true}
 	for n, g := range given {
 		var one badgestore.NewBadge

@@ -19,9 +19,6 @@ import (
 
 // CheckInvitations implements ImportService.
 func (h *Handler) CheckInvitations(ctx context.Context, req *gatewayv1.CheckInvitationsRequest) (*gatewayv1.CheckInvitationsResponse, error) {
-	if err := invitation.CheckBatchSize("codes", len(req.GetCodes())); err != nil {
-		return nil, err
-	}
 	if err := h.Vault.CatchUp(ctx); err != nil {
 		return nil, batchError(err)
 	}

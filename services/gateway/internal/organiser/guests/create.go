@@ -56,9 +56,6 @@ func (h *Handler) CreateInvitations(ctx context.Context, req *gatewayv1.CreateIn
 
 func parseInvitations(req *gatewayv1.CreateInvitationsRequest) ([]invitationstore.NewInvitation, error) {
 	given := req.GetInvitations()
-	if err := invitation.CheckBatchSize("invitations", len(given)); err != nil {
-		return nil, err
-	}
 	batch := make([]invitationstore.NewInvitation, len(given))
 	identities, codesSeen := map[string]bool{}, map[string]bool{}
 	for n, g := range given {

@@ -68,9 +68,6 @@ func (h *Handler) saveList(ctx context.Context, req *gatewayv1.SaveListRequest, 
 
 // parseLinks returns the links' ids, and normalises their codes.
 func parseLinks(links []*gatewayv1.DirectoryLink) ([]vault.InvitationID, error) {
-	if err := invitation.CheckBatchSize("links", len(links)); err != nil {
-		return nil, err
-	}
 	ids := make([]vault.InvitationID, len(links))
 	for n, link := range links {
 		err := ids[n].UnmarshalText([]byte(link.GetId()))
@@ -131,9 +128,6 @@ func (h *Handler) CheckLinks(ctx context.Context, req *gatewayv1.CheckLinksReque
 // ExportLinks implements DirectoryService.
 func (h *Handler) ExportLinks(ctx context.Context, req *gatewayv1.ExportLinksRequest) (*gatewayv1.ExportLinksResponse, error) {
 	const pageSize = 400
-	if err := invitation.CheckBatchSize("ids", len(req.GetIds())); err != nil {
-		return nil, err
-	}
 	ids, err := guestlist.ParseIDs("ids", req.GetIds())
 	if err != nil {
 		return nil, err

@@ -21,9 +21,6 @@ const maxSharing = 50
 
 // MatchInvitations implements ImportService.
 func (h *Handler) MatchInvitations(ctx context.Context, req *gatewayv1.MatchInvitationsRequest) (*gatewayv1.MatchInvitationsResponse, error) {
-	if err := invitation.CheckBatchSize("rows", len(req.GetRows())); err != nil {
-		return nil, err
-	}
 	rows := make([]attendees.Attendee, len(req.GetRows()))
 	for n, row := range req.GetRows() {
 		_, err := invitation.EncodeDetails(row.GetAttendee())

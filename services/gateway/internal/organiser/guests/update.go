@@ -67,9 +67,6 @@ func (h *Handler) UpdateInvitations(ctx context.Context, req *gatewayv1.UpdateIn
 }
 
 func parseChanges(changes []*gatewayv1.InvitationChange) ([]invitationstore.InvitationUpdate, error) {
-	if err := invitation.CheckBatchSize("changes", len(changes)); err != nil {
-		return nil, err
-	}
 	batch := make([]invitationstore.InvitationUpdate, len(changes))
 	ids, newCodes := map[vault.InvitationID]bool{}, map[string]bool{}
 	for n, change := range changes {
