@@ -844,7 +844,7 @@ declare module "*/words/companion.js" {
 		"opens": Template<"date">;
 		"otherApp": Template<"id">;
 		"poster": Phrases<"closed" | "full" | "goBack" | "once" | "paused" | "revoked" | "title">;
-		"problems": Phrases<"ACT_REFUSED" | "CLOSED" | "CODE_SPENT" | "INVITATION_CANCELLED" | "NOT_AWARDED" | "NO_LINK" | "OTHER_PHONE" | "PAIRED_ELSEWHERE" | "QR_TAPS_OFF" | "RATE_LIMITED" | "RETIRED_PIN" | "STALE" | "SUSPENDED" | "TOO_MANY_DEVICES" | "TOO_MANY_PINS" | "UNKNOWN_PEER" | "UNKNOWN_PIN" | "WRONG_PIN">;
+		"problems": Phrases<"ACCOUNT_LIMIT" | "ACT_REFUSED" | "CLOSED" | "CODE_SPENT" | "INVITATION_CANCELLED" | "NOT_AWARDED" | "NO_LINK" | "OTHER_PHONE" | "PAIRED_ELSEWHERE" | "QR_TAPS_OFF" | "RATE_LIMITED" | "RETIRED_PIN" | "STALE" | "SUSPENDED" | "TOO_MANY_DEVICES" | "TOO_MANY_PINS" | "UNKNOWN_PEER" | "UNKNOWN_PIN" | "WRONG_PIN">;
 		"redeem": {
 			"CODE_KIND_DESK": Phrases<"about" | "action" | "title">;
 			"CODE_KIND_DEVICE": Phrases<"about" | "action" | "title">;
