@@ -157,8 +157,9 @@ func (m *market) play(ctx context.Context, d *deal) error {
 
 // refused reports whether the rules of the game prevented a command.
 func refused(err error) bool {
-	reason := client.ReasonOf(err)
-	return reason == gatewayv1.Reason_REASON_TRADE_REFUSED || reason == gatewayv1.Reason_REASON_CLOSED || reason == gatewayv1.Reason_REASON_SUSPENDED
+	return slices.Contains([]gatewayv1.Reason{
+		gatewayv1.Reason_REASON_TRADE_REFUSED, gatewayv1.Reason_REASON_CLOSED, gatewayv1.Reason_REASON_SUSPENDED, gatewayv1.Reason_REASON_ACCOUNT_LIMIT,
+	}, client.ReasonOf(err))
 }
 
 func (p *phone) holdings(ctx context.Context, minSeq uint64) (h *rewardsv1.Holdings, err error) {

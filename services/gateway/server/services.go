@@ -19,6 +19,7 @@ func (c Config) newApp(app *core.App, end eventlog.Position) *core.App {
 	app.Games, app.PublicURL, app.GuestPins, app.Now, app.Logger = c.Games, string(c.PublicURL), c.Sessions.GuestPins, c.Now, c.Logger
 	app.Callers = &auth.Callers{Calls: limits.NewCalls(), Venues: c.Venues, Proxies: c.Proxies}
 	app.Connect(end, c.Branding, c.Mail)
+	app.Committer.Quota.Today = app.ClockDay
 	return app
 }
 

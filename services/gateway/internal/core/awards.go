@@ -52,6 +52,15 @@ func (a *App) Today() (fact.Day, error) {
 	return rules.DayAt(names.Zone, clock.Compare(a.Now(), log).Reached), err
 }
 
+// ClockDay is like Today, but always follows the clock, so that daily limits still end while the log's time is held back.
+func (a *App) ClockDay() (fact.Day, error) {
+	names, err := a.Names()
+	if err != nil || len(names.Zone) == 0 {
+		return 0, err
+	}
+	return rules.DayAt(names.Zone, a.Now()), nil
+}
+
 func (a *App) localTime(ctx context.Context, minSeq fact.Seq) (backend.LocalTime, error) {
 	t, err := a.Services.Today(ctx, minSeq)
 	if err == nil {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"errors"
+	"math"
 	"runtime"
 	"sync"
 	"sync/atomic"
@@ -46,21 +47,21 @@ type Options struct {
 type Handler struct {
 	Options
 	limiter    *limiter
+	daily      int                    // statements for each account. It grows with Burst, so that an operator can raise it.
 	admissions *prometheus.CounterVec // answers to statements, by outcome
 }
 
-// New returns a Handler. It sets the committer's OnLost, so that a statement that was not stored does not use up its pin's rate limit.
+// New returns a Handler.
 func New(o Options) *Handler {
-	h := &Handler{Options: o, limiter: newLimiter(o.Rate, o.Burst), admissions: newAdmissions()}
-	o.Committer.OnLost = h.giveBack
-	return h
+	daily := max(commit.DailyStatements, 5*min(o.Burst, math.MaxInt/5))
+	return &Handler{Options: o, limiter: newLimiter(o.Rate, o.Burst), daily: daily, admissions: newAdmissions()}
 }
 
 // Deliver implements GatewayService. It verifies a large upload in parallel (admitAhead), then checks each statement in order and
 // queues it for the log (admit), and then waits for each result (answer).
 func (h *Handler) Deliver(ctx context.Context, req *gatewayv1.DeliverRequest) (*gatewayv1.DeliverResponse, error) {
 	statements := req.GetStatements()
-	if len(statements) > MaxUpload {
+	if len(statements) > MaxUpload { // a simulation calls this method without a server
 		return nil, serve.Errorf(codes.InvalidArgument, gatewayv1.Reason_REASON_UPLOAD_TOO_LARGE,
 			"statements: %d: exceeds the limit of %d per upload", len(statements), MaxUpload)
 	}
@@ -73,6 +74,7 @@ func (h *Handler) Deliver(ctx context.Context, req *gatewayv1.DeliverRequest) (*
 	if h.Vault != nil && restrictionstore.Any(h.Vault) {
 		d.admission.Suspensions = restrictionstore.Suspensions{Vault: h.Vault}
 	}
+	h.Committer.Quota.Refresh()
 	h.admitAhead(d)
 	if err := permit.Check(ctx); err != nil {
 		return nil, err
@@ -172,7 +174,8 @@ func (h *Handler) admit(ctx context.Context, d *delivery) error {
 func (h *Handler) admitKnown(d *delivery, final bool) (absent bool, err error) {
 	defer h.Committer.Flush()
 	err = h.Runner.Query(func(_ fact.Seq, r view.Reader) error {
-		if _, known := roster.PinByID(r, d.carrier); !known {
+		carrier, known := roster.PinByID(r, d.carrier)
+		if !known {
 			absent = true
 			return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_UNKNOWN_PIN, "pin %v of the delivering session: not registered", d.carrier)
 		}
@@ -187,7 +190,7 @@ func (h *Handler) admitKnown(d *delivery, final bool) (absent bool, err error) {
 			f, err := d.admit(r, i)
 			switch {
 			case err == nil:
-				d.pending[i], d.refusals[i] = h.submit(key, f, d.trace)
+				d.pending[i], d.refusals[i] = h.submit(key, f, h.budgetOf(r, f, carrier.Wearer), d.trace)
 			case !final && commit.NotInRoster(err):
 				absent = true
 			default:
@@ -217,36 +220,50 @@ func refusalAnswer(err error) *gatewayv1.Answer {
 	return answer
 }
 
-// submit queues an accepted statement, unless its pin is over the rate limit. The caller flushes the committer. A statement that
-// another phone has just delivered does not count towards the limit.
-func (h *Handler) submit(key [32]byte, f fact.Fact, of string) (*commit.Pending, *gatewayv1.Answer) {
-	if pin, _ := authorOf(f); !h.limiter.allow(pin) {
+// budgetOf returns the signer's daily budget for a statement. Deliveries by other accounts count separately, so that nobody can use up
+// the signer's own budget by replaying old statements.
+func (h *Handler) budgetOf(r kv.Reader, f fact.Fact, carrier fact.WearerID) commit.Budget {
+	author, _ := roster.PinByID(r, authorOf(f))
+	budget := commit.Budget{Wearer: author.Wearer, Kind: "statements", Limit: h.daily}
+	if author.Wearer != carrier {
+		budget.Kind = "relayed statements"
+	}
+	return budget
+}
+
+// submit queues an accepted statement, unless its pin or its account is over a limit. The caller flushes the committer. A statement
+// does not count if another phone has just delivered it, or if the log does not store it.
+func (h *Handler) submit(key [32]byte, f fact.Fact, budget commit.Budget, of string) (*commit.Pending, *gatewayv1.Answer) {
+	pin := authorOf(f)
+	refund, ok := h.Committer.Quota.Take(budget)
+	if !ok {
+		return nil, commit.Refused(gatewayv1.Reason_REASON_RATE_LIMITED, true, budget.Explain())
+	}
+	if !h.limiter.allow(pin) {
+		refund()
 		return nil, commit.Refused(gatewayv1.Reason_REASON_RATE_LIMITED, true,
 			"pin "+pin.String()+": statement rate limit exceeded: deliver the rest later")
 	}
-	t := h.Committer.Enqueue(key, f, of)
+	giveBack := func() {
+		refund()
+		h.limiter.giveBack(pin)
+	}
+	t := h.Committer.Enqueue(key, f, of, giveBack)
 	if t.Repeat {
-		h.giveBack(f)
+		giveBack()
 	}
 	return t, nil
 }
 
-// giveBack gives a pin back what a statement of it took of its rate: the log did not take the statement.
-func (h *Handler) giveBack(f fact.Fact) {
-	if pin, ok := authorOf(f); ok {
-		h.limiter.giveBack(pin)
-	}
-}
-
-// authorOf returns the pin that signed the statement, and whether the fact is one.
-func authorOf(f fact.Fact) (fact.PinID, bool) {
+// authorOf returns the pin that signed the statement.
+func authorOf(f fact.Fact) fact.PinID {
 	switch f := f.(type) {
 	case fact.HalfReported:
-		return f.Half.Pin, true
+		return f.Half.Pin
 	case fact.StepsReported:
-		return f.Report.Pin, true
+		return f.Report.Pin
 	}
-	return fact.PinID{}, false
+	return fact.PinID{}
 }
 
 // answer waits until it is known what became of the i-th statement. It returns an error only when the context ends first.

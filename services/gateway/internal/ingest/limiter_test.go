@@ -12,6 +12,7 @@ import (
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/storage/eventlog"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway/internal/core/commit"
 	"pinfold/services/gateway/internal/core/recent"
 	"pinfold/services/gateway/internal/gatewaytest"
 )
@@ -182,7 +183,7 @@ func TestRepeatTakesNothing(t *testing.T) {
 		key [32]byte
 		f   fact.Fact
 	}{{key, f}, {key, f}, {key, f}, {other, g}} {
-		if _, refusal := a.submit(step.key, step.f, ""); refusal != nil {
+		if _, refusal := a.submit(step.key, step.f, commit.Budget{Limit: 2}, ""); refusal != nil {
 			t.Errorf("got %v", refusal)
 		}
 	}

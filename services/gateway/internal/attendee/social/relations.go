@@ -246,10 +246,7 @@ func (h *Handler) withdraw(ctx context.Context, f fact.Fact, w vault.Withdrawal)
 	if err := h.Vault.Ready(); err != nil {
 		return 0, rpcerr.FromVault(err)
 	}
-	if err := h.Withdrawals.Record(ctx, w); err != nil {
-		return 0, err
-	}
-	seq, err := h.Committer.Write(ctx, f)
+	seq, err := h.Committer.WriteAfter(ctx, f, func() error { return h.Withdrawals.Record(ctx, w) })
 	return fact.Seq(seq), err
 }
 

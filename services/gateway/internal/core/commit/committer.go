@@ -54,8 +54,8 @@ const (
 // A batch is sent if none is in flight, if it is full and the log is not slow, or if the previous batch is overdue. The order of
 // batches in the log does not matter, and no statement is in two of them.
 type Committer struct {
-	// OnLost, if set, is called for each fact that is not known to be stored. Set it before the first Enqueue.
-	OnLost func(fact.Fact)
+	// Quota limits what each account adds to the log. Write applies it, and so must a caller of Enqueue.
+	Quota *Quota
 	// Packed says that the log has format 3. Each family of a batch is then appended separately, because a single message is much cheaper
 	// than an atomic batch. Set it before Run.
 	Packed bool
@@ -86,6 +86,7 @@ type passage struct {
 	key  [32]byte
 	fact fact.Fact
 	of   string // trace.Header of who brought it
+	lost func()
 	done chan struct{}
 	seq  fact.Seq
 	err  error
@@ -111,18 +112,35 @@ func NewCommitter(log eventlog.Log, logger *slog.Logger) *Committer {
 		log: log, logger: logger, wake: make(chan struct{}, 1), batches: newBatches(),
 		outage:   &outage{logger: logger, what: "the write of statements was not confirmed", over: "writes of statements have recovered"},
 		inFlight: make(map[[32]byte]*passage), memory: newMemory(), largest: eventlog.MaxBatch,
-		pacer: eventlog.Pacer{Interval: batchInterval},
+		pacer: eventlog.Pacer{Interval: batchInterval}, Quota: newQuota(),
 	}
 }
 
 // Write stores a command and returns its sequence, or a gRPC error. Unlike statements, commands are not deduplicated.
 func (c *Committer) Write(ctx context.Context, f fact.Fact) (seq uint64, err error) {
-	if err := permit.Check(ctx); err != nil {
+	return c.WriteAfter(ctx, f, func() error { return nil })
+}
+
+// WriteAfter is like Write, but first calls prepare, unless the command exceeds its account's daily limit.
+func (c *Committer) WriteAfter(ctx context.Context, f fact.Fact, prepare func() error) (seq uint64, err error) {
+	c.Quota.Refresh()
+	budget := budgetOf(f)
+	refund, ok := c.Quota.Take(budget)
+	if !ok {
+		return 0, budget.refusal()
+	}
+	if err = prepare(); err == nil {
+		err = permit.Check(ctx)
+	}
+	if err != nil {
+		refund()
 		return 0, err
 	}
 	var key [32]byte
 	_, _ = rand.Read(key[:]) // never fails
-	answer, err := c.submit(key, f, trace.Of(ctx)).Wait(ctx)
+	pending := c.Enqueue(key, f, trace.Of(ctx), refund)
+	c.Flush()
+	answer, err := pending.Wait(ctx)
 	if err != nil {
 		return 0, status.FromContextError(err).Err()
 	}
@@ -161,23 +179,15 @@ var (
 	errEnded      = errors.New("the gateway is shutting down")
 )
 
-// submit takes a fact on its way, which belongs to that span; "" = to none. The key identifies the statement: of two with the same key,
-// one is stored.
-func (c *Committer) submit(key [32]byte, f fact.Fact, of string) *Pending {
-	t := c.Enqueue(key, f, of)
-	c.Flush()
-	return t
-}
-
 // Enqueue queues a fact without waking Run. Call Flush after the last one, so that the facts go into one batch. Facts with the
-// same key are stored once. of is the caller's trace header, or "".
-func (c *Committer) Enqueue(key [32]byte, f fact.Fact, of string) *Pending {
+// same key are stored once. of is the caller's trace header, or "". lost is called if the fact is not a repeat and is not known to be stored.
+func (c *Committer) Enqueue(key [32]byte, f fact.Fact, of string, lost func()) *Pending {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if t := c.find(key); t != nil {
 		return t
 	}
-	p := &passage{key: key, fact: f, of: of, done: make(chan struct{})}
+	p := &passage{key: key, fact: f, of: of, lost: lost, done: make(chan struct{})}
 	switch {
 	case c.ended:
 		p.err = errEnded
@@ -185,7 +195,7 @@ func (c *Committer) Enqueue(key [32]byte, f fact.Fact, of string) *Pending {
 		p.err = errOverloaded
 	}
 	if p.err != nil {
-		c.lose(f)
+		lost()
 		close(p.done)
 		return &Pending{passage: p}
 	}
@@ -431,16 +441,10 @@ func (c *Committer) finish(passages []*passage, last fact.Seq, err error) {
 		if err == nil {
 			p.seq = last - fact.Seq(len(passages)-1-i)
 		} else {
-			c.lose(p.fact)
+			p.lost()
 		}
 		delete(c.inFlight, p.key)
 		close(p.done)
-	}
-}
-
-func (c *Committer) lose(f fact.Fact) {
-	if c.OnLost != nil {
-		c.OnLost(f)
 	}
 }
 

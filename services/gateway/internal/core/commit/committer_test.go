@@ -108,7 +108,7 @@ func TestTakenTogether(t *testing.T) {
 		synctest.Wait() // it looks once by itself
 		for i := range uint32(3) {
 			key, f := gatewaytest.UnsignedHalf(i)
-			c.Enqueue(key, f, "")
+			c.Enqueue(key, f, "", func() {})
 			synctest.Wait()
 		}
 		c.Flush()
@@ -660,4 +660,10 @@ func checkBatches(t *testing.T, batches []appended, list []fact.Entry) {
 		t.Errorf("the log holds %v, want %v", got, want)
 	}
 	t.Logf("%d batches, of which %d failed; %d statements stored %d times", len(batches), failed, len(known), len(list))
+}
+
+// submit queues one fact and sends it.
+func (c *Committer) submit(key [32]byte, f fact.Fact, of string) *Pending {
+	defer c.Flush()
+	return c.Enqueue(key, f, of, func() {})
 }

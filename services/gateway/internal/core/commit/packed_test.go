@@ -42,8 +42,8 @@ func TestFamilies(t *testing.T) {
 				}
 				for i := range 5 {
 					key, half := gatewaytest.UnsignedHalf(uint32(i))
-					halves = append(halves, c.Enqueue(key, half, ""))
-					choices = append(choices, c.Enqueue([32]byte{0xff, byte(i)}, choice(i), ""))
+					halves = append(halves, c.Enqueue(key, half, "", func() {}))
+					choices = append(choices, c.Enqueue([32]byte{0xff, byte(i)}, choice(i), "", func() {}))
 				}
 				run(t, c)
 				synctest.Wait()
