@@ -70,6 +70,12 @@ func (o *Operator) AdoptRules(ctx context.Context, rules *logv1.RulesAdopted, af
 	return r, callError(err)
 }
 
+// AdoptRulesKeepingSchedule is like [Operator.AdoptRules], but scheduled announcements, series and places do not move with the opening.
+func (o *Operator) AdoptRulesKeepingSchedule(ctx context.Context, rules *logv1.RulesAdopted, after uint64) (*gatewayv1.ActResponse, error) {
+	r, err := o.calls.AdoptRules(ctx, gatewayv1.AdoptRulesRequest_builder{Rules: rules, After: after, KeepSchedule: true}.Build())
+	return r, callError(err)
+}
+
 // CorrectTime sets the log's clock to the given time, and returns the clock's previous and new values. The log's clock is the time that
 // gateways record in the log and that the services use as the current time. Correct it if, for example, a gateway's system clock was wrong.
 // The new time must not be ahead of the system clock of the servers that store the log. The call requires the "direct" role.

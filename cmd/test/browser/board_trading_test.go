@@ -254,11 +254,11 @@ func TestBoardTrading(t *testing.T) {
 	e.lasts(day(364), day(370))
 	next.until(`!document.querySelector("#setup-file").value`)
 	next.choosesFile("#setup-file", "setup.json", file)
-	next.reads("older releases", "with rare pins for 1,200 attendees")
+	next.reads("older releases", "with rare pins for 1,200 attendees", "Print them again")
 	next.click(labelled("Also turn on trading"))
 	next.savePage("trading-load")
 	next.clicks("Replace the set-up")
-	next.reads("The set-up is loaded.")
+	next.reads("The set-up is loaded.", "Print them again")
 	loaded := e.tradingSetup()
 	got := loaded.GetEditions()
 	if booth, mascot := got.GetPlaces()[0], got.GetSeries()[0].GetEditions()[0]; !got.GetOn() || got.GetPackSize() != 4 || len(got.GetPlaces()) != 2 ||
@@ -267,6 +267,27 @@ func TestBoardTrading(t *testing.T) {
 		t.Errorf("loaded %v", got)
 	}
 	next.servesBrand(fmt.Sprintf(`b.editions?.[101] && b.editions[%d]`, got.GetPlaces()[0].GetId()))
+
+	t.Log("Postponing moves the schedule, unless the organiser keeps it")
+	lunch := gatewayv1.PostAnnouncementRequest_builder{Id: strings.Repeat("a", 32), Text: "Lunch is served", DueMs: now.AddDate(0, 0, 365).UnixMilli()}
+	_, err := gatewayv1.NewOrganiserServiceClient(e.Organiser(t)).PostAnnouncement(t.Context(), lunch.Build())
+	eventtest.NoError(t, err)
+	for _, weeks := range []int{2, 4} {
+		next.enters("First day", day(364+7*weeks))
+		next.enters("Last day", day(370+7*weeks))
+		next.clicks("Review changes")
+		next.reads("Lunch is served", "Series 2", "Acme booth", "show the old days")
+		if weeks == 4 {
+			next.click(labelled("Move these with the event"))
+			next.reads("Stays:", "outside the new dates")
+		}
+		next.savePage(fmt.Sprint("trading-postpone-", weeks))
+		next.clicks("Apply")
+		next.until(`!document.querySelector("dialog, #rules > .actions > small")`)
+		if got := e.tradingSetup().GetEditions().GetPlaces()[0].GetLastDay(); got != day(367+14) {
+			t.Errorf("postponed by %d weeks: the booth's last day is %s, want %s", weeks, got, day(367+14))
+		}
+	}
 
 	t.Log("Loading the file again keeps the codes, and removing a place removes its picture")
 	next.choosesFile("#setup-file", "again.json", strings.Replace(file, `"packSize": 4`, `"packSize": 5`, 1))

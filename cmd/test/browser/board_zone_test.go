@@ -107,4 +107,10 @@ func TestBoardTimeZone(t *testing.T) {
 	olga.reads("Saved.")
 	olga.opens("Staff")
 	shows(olga, "Access ends "+last.Format("Jan 2, 2006")+", 8:59 PM UTC-10")
+
+	t.Log("Neither does a later closing")
+	olga.opens("Dates and awards")
+	olga.enters("Last day", end.Format(time.DateOnly))
+	olga.clicks("Review changes")
+	olga.reads("1 staff member loses access before the event ends")
 }

@@ -1,5 +1,5 @@
 // Package announcementstore stores the organiser's announcements. They may name people, so each is an encrypted record, named
-// "announcement.<id>", and finishing the event destroys them. A record never changes. Withdrawing an announcement removes its record.
+// "announcement.<id>", and finishing the event destroys them. Only the time can change. Withdrawing an announcement removes its record.
 package announcementstore
 
 import (

@@ -2,6 +2,7 @@
 
 import { refreshBrand } from "../../lib/brand.js";
 import { h } from "../../lib/ui/draw.js";
+import { bind } from "../../lib/ui/edits.js";
 import consoleWords from "../../words/board/console.js";
 import words from "../../words/board/rules.js";
 import { Editor } from "../editor.js";
@@ -9,6 +10,7 @@ import { announce, callout, pageHeader } from "../parts.js";
 import { phonePreview } from "../preview.js";
 import { checkComplete, labels, previewDraft, rulesForm, source } from "./rules/form.js";
 import { confirmChange, mailWarning, reviewOf, staffWarning } from "./rules/review.js";
+import { scheduleReview } from "./rules/schedule.js";
 import { setupCard } from "./rules/setup.js";
 
 /** @import { RulesForm } from "./rules/form.js" */
@@ -29,6 +31,8 @@ export function page(board) {
 	});
 	const fields = rulesForm(board, editor);
 	const setup = setupCard(board, () => editor.isEdited);
+	/** The choice in the last review. A save that is repeated after STALE may not ask again. */
+	let moveSchedule = true;
 
 	function read() {
 		const { form, version = "" } = rules.value ?? {};
@@ -37,7 +41,7 @@ export function page(board) {
 		return form && { version, values: { ...form, collectibles } };
 	}
 
-	/** @param {{ form: RulesForm, version: string, dryRun?: boolean }} request */
+	/** @param {{ form: RulesForm, version: string, dryRun?: boolean, keepSchedule?: boolean }} request */
 	async function change(request) {
 		const result = await api.call("RulesService/ChangeRules", request);
 		const error = fields.explain(request.form, result.problems);
@@ -54,11 +58,20 @@ export function page(board) {
 		}
 		const plan = await change({ form, version, dryRun: true });
 		if (!plan.differences.length) return true; // only the spelling of a value differs
+		const kept = plan.schedule?.some(({ moves }) => moves) && await change({ form, version, dryRun: true, keepSchedule: true });
 		// The editor's own note about another organiser's changes may be out of view.
-		const review = [editor.drawConflict(), reviewOf(plan), await mailWarning(board, plan), staffWarning(board, plan)];
-		const question = [plan.differences, plan.consequences.map(({ code }) => code)];
-		if (!await askOnce(question, () => confirmChange(board, { title: words.review, apply: words.apply, review: () => review }))) return false;
-		await rules.save(() => change({ form, version }));
+		const effects = [editor.drawConflict(), reviewOf(plan), await mailWarning(board, plan), await staffWarning(board, plan)];
+		function review() {
+			if (!kept) return [effects, scheduleReview(plan.schedule ?? [])];
+			return [effects, scheduleReview((moveSchedule ? plan : kept).schedule, bind(moveSchedule, checked => moveSchedule = checked))];
+		}
+		function confirm() {
+			moveSchedule = true;
+			return confirmChange(board, { title: words.review, apply: words.apply, review });
+		}
+		if (!await askOnce([plan.differences, plan.consequences.map(({ code }) => code), plan.schedule], confirm)) return false;
+		// An older gateway refuses the field.
+		await rules.save(() => change(moveSchedule ? { form, version } : { form, version, keepSchedule: true }));
 		await refreshBrand();
 		return true;
 	}

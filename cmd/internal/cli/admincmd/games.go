@@ -24,7 +24,8 @@ import (
 )
 
 type adminRulesCommand struct {
-	File cmdutil.RulesFile `arg:"" optional:"" help:"Rules file to apply from now on (see docs/reference/rules.md). If omitted, the current rules are shown."`
+	File         cmdutil.RulesFile `arg:"" optional:"" help:"Rules file to apply from now on (see docs/reference/rules.md). If omitted, the current rules are shown."`
+	KeepSchedule bool              `help:"Leave scheduled announcements, series and places as they are. By default, they move with the opening." env:"-"`
 	operatorFlags
 	cmdutil.YesFlag
 }
@@ -44,11 +45,11 @@ func (c *adminRulesCommand) Run(s *cmdutil.Env) error {
 	if err != nil {
 		return err
 	}
-	return adopt(s, c.operatorFlags, c.YesFlag, func(*gatewayv1.GetRulesResponse, fact.Rules) (fact.Rules, error) { return next, nil })
+	return adopt(s, c.operatorFlags, c.YesFlag, c.KeepSchedule, func(*gatewayv1.GetRulesResponse, fact.Rules) (fact.Rules, error) { return next, nil })
 }
 
 // adopt puts the rules into force that next makes of those in force, once it was shown what differs.
-func adopt(s *cmdutil.Env, f operatorFlags, yes cmdutil.YesFlag, next func(*gatewayv1.GetRulesResponse, fact.Rules) (fact.Rules, error)) error {
+func adopt(s *cmdutil.Env, f operatorFlags, yes cmdutil.YesFlag, keepSchedule bool, next func(*gatewayv1.GetRulesResponse, fact.Rules) (fact.Rules, error)) error {
 	var done *gatewayv1.ActResponse
 	if err := f.call(s, func(ctx context.Context, o *client.Operator) error {
 		now, err := o.Rules(ctx)
@@ -65,11 +66,16 @@ func adopt(s *cmdutil.Env, f operatorFlags, yes cmdutil.YesFlag, next func(*gate
 		}
 		if differ := rules.Differences(inForce, to, math.MaxInt64); len(differ) > 0 {
 			fmt.Fprintf(s.Stderr, "Changes (rule: current value, new value):\n  %s\n", strings.Join(differ, "\n  "))
+			printSchedule(ctx, s.Stderr, o, gatewayv1.AdoptRulesRequest_builder{Rules: eventlog.RulesToProto(to), KeepSchedule: keepSchedule}.Build())
 			if err := yes.Confirm(s, "These rules will apply from now on. Results decided under them cannot be undone.", "yes"); err != nil {
 				return err
 			}
 		}
-		done, err = o.AdoptRules(ctx, eventlog.RulesToProto(to), now.GetSeq())
+		apply := o.AdoptRules
+		if keepSchedule {
+			apply = o.AdoptRulesKeepingSchedule
+		}
+		done, err = apply(ctx, eventlog.RulesToProto(to), now.GetSeq())
 		return err
 	}); err != nil {
 		return err
@@ -107,7 +113,7 @@ func (c *adminWindDownCommand) Run(s *cmdutil.Env) error {
 	if c.Finish {
 		return c.finish(s)
 	}
-	return adopt(s, c.operatorFlags, c.YesFlag, func(now *gatewayv1.GetRulesResponse, r fact.Rules) (fact.Rules, error) {
+	return adopt(s, c.operatorFlags, c.YesFlag, false, func(now *gatewayv1.GetRulesResponse, r fact.Rules) (fact.Rules, error) {
 		at := fact.UnixMilli(now.GetTimeMs())
 		if r.Closes != 0 && r.Closes <= at {
 			return r, fmt.Errorf("the Games already closed at %s: run this command with --finish after %s", rules.FormatTime(r.Zone, r.Closes), graceEnd(r))

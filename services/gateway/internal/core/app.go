@@ -28,6 +28,7 @@ import (
 	"pinfold/services/gateway/internal/core/lifecycle"
 	"pinfold/services/gateway/internal/core/pinorigin"
 	"pinfold/services/gateway/internal/core/poster"
+	"pinfold/services/gateway/internal/core/schedule"
 	"pinfold/services/gateway/internal/core/watch"
 	"pinfold/services/gateway/internal/core/withdrawal"
 )
@@ -66,6 +67,7 @@ type App struct {
 	Guests      *guestlist.List
 	Mail        *eventmail.Service
 	Editions    *editions.Source
+	Schedule    *schedule.Mover
 
 	names atomic.Pointer[Names]
 }
@@ -97,6 +99,10 @@ func (a *App) Connect(end eventlog.Position, brandingDir string, mail mailing.Fl
 	a.Poster = poster.New(poster.Options{GuestPins: a.GuestPins, Now: a.Now, Barrier: a.Barrier, Roster: a.Roster, Vault: a.Vault})
 	a.Guests = guestlist.New(guestlist.Options{URL: a.PublicURL, Now: a.Now, Logger: a.Logger, Barrier: a.Barrier, Vault: a.Vault})
 	a.Editions = &editions.Source{Services: a.Services, Log: a.Log, Committer: a.Committer, Hub: a.Hub, Vault: a.Vault}
+	a.Schedule = &schedule.Mover{
+		Now:    func() fact.UnixMilli { return a.Timekeeper.Check().Reached },
+		Logger: a.Logger, Barrier: a.Barrier, Vault: a.Vault, Editions: a.Editions, Brand: a.Brand,
+	}
 	a.Mail = eventmail.New(eventmail.Options{List: a.Guests, Look: a.Brand.Look, Flags: mail, Staff: a.Auth.Staff, Runner: a.Runner})
 }
 
@@ -115,7 +121,7 @@ type Jobs map[job.Problem][]func(context.Context) error
 func (a *App) Jobs() Jobs {
 	return Jobs{
 		job.Storage:  {a.Committer.Run, job.Poll(a.Health.Reasons), a.Vault.Run, a.Hub.Run},
-		job.Service:  {a.CheckServices, job.Poll(a.Services.Reasons), a.Hub.RunDayChanges},
+		job.Service:  {a.CheckServices, job.Poll(a.Services.Reasons), a.Hub.RunDayChanges, a.Schedule.Run},
 		job.Clock:    {a.Timekeeper.Run, job.Poll(a.Timekeeper.Reasons)},
 		job.Rotation: {a.Auth.RotateKeys, job.Poll(a.Auth.RotationReasons)},
 		job.Secrets:  {a.Auth.RefreshSecrets},

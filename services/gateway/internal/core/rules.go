@@ -13,6 +13,7 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/core/rpcerr"
+	"pinfold/services/gateway/internal/core/schedule"
 )
 
 // OrderOf returns the calling operator as the author of a fact.
@@ -49,14 +50,13 @@ func (a *App) Adopt(ctx context.Context, req *gatewayv1.AdoptRulesRequest) (*gat
 	if err := rulesfile.CheckNewNames(adopted, before); err != nil {
 		return nil, serve.Malformed("rules", err)
 	}
-	seq, _, err := a.Roster.Write(ctx, adoption.Facts)
-	if err != nil {
-		return nil, rpcerr.FromRefusal(err)
-	}
-	if a.Vault != nil {
-		if err := a.Editions.FollowDates(ctx, before, adoption.RulesAdopted, a.Now(), a.Brand.Event().EditionPictures); err != nil {
-			a.Logger.Warn("the series of trading pins keep their days: check them on the board", "error", err)
-		}
+	var seq fact.Seq
+	change := schedule.Change{Before: before, After: adopted, Keep: req.GetKeepSchedule()}
+	if err := a.Schedule.Apply(ctx, change, adoption.Operator, func() (err error) {
+		seq, _, err = a.Roster.Write(ctx, adoption.Facts)
+		return rpcerr.FromRefusal(err)
+	}); err != nil {
+		return nil, err
 	}
 	return gatewayv1.ActResponse_builder{Seq: uint64(seq), Already: already}.Build(), nil
 }

@@ -3,6 +3,7 @@ package desk
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -15,6 +16,7 @@ import (
 	"pinfold/internal/proof/evidence"
 	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
+	"pinfold/internal/serve/gate"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/storage/view"
 	"pinfold/internal/vault/cardstore"
@@ -27,6 +29,7 @@ import (
 	"pinfold/services/gateway/internal/core"
 	"pinfold/services/gateway/internal/core/lifecycle"
 	"pinfold/services/gateway/internal/core/rpcerr"
+	"pinfold/services/gateway/internal/core/schedule"
 	"pinfold/services/gateway/internal/desk/audit"
 )
 
@@ -250,14 +253,29 @@ func nameOfAward(awards *rewardsv1.GetAwardsResponse, what evidence.Award) (name
 }
 
 // GetRules implements OperatorService.
-func (h *Handler) GetRules(context.Context, *gatewayv1.GetRulesRequest) (*gatewayv1.GetRulesResponse, error) {
+func (h *Handler) GetRules(ctx context.Context, req *gatewayv1.GetRulesRequest) (*gatewayv1.GetRulesResponse, error) {
 	b := gatewayv1.GetRulesResponse_builder{TimeMs: int64(h.Now())}
+	var inForce fact.Rules
 	err := h.Runner.Query(func(_ fact.Seq, r view.Reader) error {
-		inForce, _ := gateway.RulesInForce(r) // a log begins with some
+		inForce, _ = gateway.RulesInForce(r) // a log begins with some
 		b.Rules, b.Seq, b.LogTimeMs = eventlog.RulesToProto(inForce), uint64(gateway.LastAdoption(r)), int64(roster.Now(r))
 		return nil
 	})
+	if err == nil && req.HasPreview() {
+		b.Schedule, err = h.preview(ctx, inForce, req.GetPreview())
+	}
 	return b.Build(), err
+}
+
+func (h *Handler) preview(ctx context.Context, inForce fact.Rules, req *gatewayv1.AdoptRulesRequest) ([]*gatewayv1.ScheduledItem, error) {
+	if !slices.Contains(gate.CallerOf(ctx).Operator.Roles, access.Direct) {
+		return nil, serve.Errorf(codes.PermissionDenied, gatewayv1.Reason_REASON_NOT_ALLOWED, "preview: needs the role direct: ask an organiser")
+	}
+	next, err := eventlog.RulesFromProto(req.GetRules())
+	if err != nil {
+		return nil, serve.Malformed("preview", err)
+	}
+	return h.Schedule.Review(ctx, schedule.Change{Before: inForce, After: next, Keep: req.GetKeepSchedule()})
 }
 
 // AdoptRules implements OperatorService.

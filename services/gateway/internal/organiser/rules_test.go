@@ -173,7 +173,7 @@ func TestRulesFormDates(t *testing.T) {
 	taps(closed)
 	w.RedeemOnNewPhone(links[0])
 	firstDay := dayIn(-9)
-	e.change("opens_now", func(f *rulesForm) { f.SetFirstDay(firstDay) })
+	e.change("first_day_moves, opens_now", func(f *rulesForm) { f.SetFirstDay(firstDay) })
 	taps(accepted)
 
 	e.change("", func(f *rulesForm) { f.SetLastDay(dayIn(5)) })

@@ -5,7 +5,7 @@ import { h } from "../../../lib/ui/draw.js";
 import { lang } from "../../../lib/words.js";
 import consoleWords from "../../../words/board/console.js";
 import words from "../../../words/board/rules.js";
-import { formatLocal } from "../../dates.js";
+import { formatLocal, localInput } from "../../dates.js";
 import { callout, chip, count, technical } from "../../parts.js";
 
 /** @import { Child } from "../../parts.js" */
@@ -26,6 +26,9 @@ function describeValue(field, value) {
 /** @param {string} label @param {...Child} content */
 const row = (label, ...content) => h("div", {}, h("dt", {}, label), h("dd", {}, ...content));
 
+/** @param {string} before @param {string} after */
+export const beforeAndAfter = (before, after) => [h("bdi", { className: "quiet" }, before), " → ", h("strong", {}, h("bdi", {}, after))];
+
 /** One row for each changed value, and one each for all added and all removed collectibles. @param {import("../../../lib/messages.js").RulesDifference[]} differences */
 function differenceList(differences) {
 	const labels = /** @type {Record<string, string>} */ ({ ...words.labels, ...words.differences });
@@ -37,7 +40,7 @@ function differenceList(differences) {
 		return names.length > 0 && row(label, list.format(names));
 	}
 	return h("dl", {}, ...differences.filter(one => !single.includes(one)).map(({ field, before, after }) => row(labels[field] ?? field,
-		h("bdi", { className: "quiet" }, describeValue(field, before)), " → ", h("strong", {}, h("bdi", {}, describeValue(field, after))))),
+		beforeAndAfter(describeValue(field, before), describeValue(field, after)))),
 	collected(labels.added, "after"), collected(labels.removed, "before"));
 }
 
@@ -69,11 +72,20 @@ export async function mailWarning({ api }, { consequences }) {
 	return [callout("warning", h("p", {}, words.contactsMail), n > 0 && h("p", {}, chip(words.contactsChosen + words.colon + count(n))))];
 }
 
-/** Warns that a new time zone does not move the end of anyone's access. @param {import("../../router.js").Board} board @param {import("../../../lib/messages.js").ChangeRulesResponse} plan */
-export function staffWarning({ store }, { differences }) {
+/**
+ * Warns that later dates or a new time zone do not move the end of anyone's access.
+ * @param {import("../../router.js").Board} board @param {import("../../../lib/messages.js").ChangeRulesResponse} plan
+ */
+export async function staffWarning({ store }, { differences }) {
+	const newZone = differences.some(({ field }) => field === "timeZone");
+	const later = differences.findLast(({ field, before, after }) => ["opens", "closes"].includes(field) && after > before);
+	if (!newZone && !later) return [];
+	await store.refresh(["StaffService/ListStaff"]);
 	const members = store.get("StaffService/ListStaff")?.members ?? [];
-	const affected = members.some(({ state, expiresMs }) => ["STAFF_STATE_ACTIVE", "STAFF_STATE_INVITED"].includes(state) && Number(expiresMs) > 0);
-	return affected && differences.some(({ field }) => field === "timeZone") ? [callout("warning", h("p", {}, words.staffKeepTheirEnd))] : [];
+	const ending = members.filter(({ state, expiresMs }) => ["STAFF_STATE_ACTIVE", "STAFF_STATE_INVITED"].includes(state) && Number(expiresMs) > 0);
+	const n = ending.filter(({ expiresMs }) => later && localInput(expiresMs).replace("T", " ") < later.after).length;
+	if (n > 0) return [callout("warning", h("p", {}, words.staffEndEarly({ n })))];
+	return newZone && ending.length ? [callout("warning", h("p", {}, words.staffKeepTheirEnd))] : [];
 }
 
 /**

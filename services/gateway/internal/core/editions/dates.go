@@ -1,32 +1,56 @@
 package editions
 
 import (
-	"context"
 	"maps"
 	"slices"
-	"time"
 
 	"pinfold/art/enamel"
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/rules"
 )
 
-// followTimeout limits how long a change of the rules waits for the rewards service.
-const followTimeout = 3 * time.Second
+// Group identifies the editions that share their days: a series, or one place.
+type Group struct {
+	series uint32
+	place  fact.EditionID
+}
 
-// FollowDates fits the default schedule of the series to the event's new dates, and adds or removes whole series. It changes nothing if
-// attendees are already collecting, or if an organiser's work would be lost. pictures holds the uploaded ones, by edition.
-func (s *Source) FollowDates(ctx context.Context, before fact.Rules, after fact.RulesAdopted, now fact.UnixMilli, pictures map[uint32][]byte) error {
-	wanted := rules.DefaultEditions(after.Rules, 0).List
-	was, is := schedule(rules.DefaultEditions(before, 0).List), schedule(wanted)
-	if maps.Equal(was, is) {
-		return nil
+// GroupOf returns an edition's group.
+func GroupOf(e fact.Edition) Group {
+	if e.Series == 0 {
+		return Group{place: e.ID}
 	}
-	ctx, cancel := context.WithTimeout(ctx, followTimeout)
-	defer cancel()
-	c, err := s.Latest(ctx)
-	if err != nil || !maps.Equal(schedule(c.List), was) || len(c.Issued) > 0 && after.Rules.Opens <= now {
-		return err
+	return Group{series: e.Series}
+}
+
+// HasCopies reports whether any of the group's pins was issued.
+func (c *Catalogue) HasCopies(g Group) bool {
+	return slices.ContainsFunc(c.List, func(e fact.Edition) bool { return GroupOf(e) == g && c.Issued[uint32(e.ID)] > 0 })
+}
+
+// FollowDates returns the editions for the event's new dates. Series and places without copies move with the first day. Until attendees
+// are collecting, series on the default schedule get the new default instead. pictures holds the uploaded ones, by edition.
+func (c *Catalogue) FollowDates(before Days, after fact.Rules, now fact.UnixMilli, pictures map[uint32][]byte) fact.Editions {
+	next, refitted := c.refit(before, EventDays(after), pictures)
+	if collecting := len(c.Issued) > 0 && after.Opens <= now; collecting || !refitted {
+		next, refitted = fact.Editions{Off: c.Off, Packs: c.Packs, List: slices.Clone(c.List)}, false
+	}
+	by := before.ShiftTo(EventDays(after))
+	for i, e := range next.List {
+		if (e.Series == 0 || !refitted) && !c.HasCopies(GroupOf(e)) {
+			next.List[i].First, next.List[i].Last = shifted(e.First, by), shifted(e.Last, by)
+		}
+	}
+	return next
+}
+
+// refit replaces one default schedule with another, and adds or removes whole series. It returns false if the series have another
+// schedule, or if a copy or an organiser's work would be lost.
+func (c *Catalogue) refit(before, after Days, pictures map[uint32][]byte) (fact.Editions, bool) {
+	wanted := after.defaultEditions()
+	was, is := schedule(before.defaultEditions()), schedule(wanted)
+	if !maps.Equal(schedule(c.List), was) {
+		return fact.Editions{}, false
 	}
 	next, rareLimit := fact.Editions{Off: c.Off, Packs: c.Packs}, uint32(1)
 	for _, e := range c.List {
@@ -38,8 +62,8 @@ func (s *Source) FollowDates(ctx context.Context, before fact.Rules, after fact.
 			if slices.ContainsFunc(wanted, func(w fact.Edition) bool { return w.ID == e.ID && w.Limit != 0 }) {
 				rareLimit = max(rareLimit, e.Limit)
 			}
-		case c.customised(e) || pictures[uint32(e.ID)] != nil:
-			return nil
+		case c.customised(e) || pictures[uint32(e.ID)] != nil || c.Issued[uint32(e.ID)] > 0:
+			return fact.Editions{}, false
 		default:
 			continue
 		}
@@ -53,8 +77,7 @@ func (s *Source) FollowDates(ctx context.Context, before fact.Rules, after fact.
 			next.List = append(next.List, e)
 		}
 	}
-	_, _, err = s.Submit(ctx, fact.EditionsAdopted{Editions: next, After: c.Adopted, Order: after.Order})
-	return err
+	return next, rules.CheckEditions(next) == nil
 }
 
 // customised reports whether an organiser has added, named or redesigned an edition, or named its series.

@@ -6,6 +6,7 @@ import (
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/rules"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway/internal/core/editions"
 )
 
 // change is a change of rules at one moment. Its methods collect the consequences, which docs/reference/rules.md explains.
@@ -47,7 +48,11 @@ func (c *change) schedule() {
 	wasClosed, closed := isClosed(old, now), isClosed(next, now)
 	wasOpen, early := !wasClosed && now >= old.Opens, now < next.Opens
 	c.addIf(!wasClosed && closed, "closes_now", c.unusedLinks)
-	c.addIf(!closed && next.Closes != 0 && next.Closes < old.Closes && (c.anyJoined || c.unusedLinks > 0), "closes_sooner", 0)
+	if !closed && (c.anyJoined || c.unusedLinks > 0) {
+		sooner := next.Closes != 0 && next.Closes < old.Closes
+		c.addIf(sooner, "closes_sooner", 0)
+		c.addIf(!sooner && editions.EventDays(old).ShiftTo(editions.EventDays(next)) != 0, "first_day_moves", 0)
+	}
 	c.addIf(!isOver(old, now) && isOver(next, now), "uploads_end", 0)
 	c.addIf(isOver(old, now) && closed && !isOver(next, now), "uploads_resume", 0)
 	c.addIf(wasClosed && !closed, "reopens", c.unusedLinks)

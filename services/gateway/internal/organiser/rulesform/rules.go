@@ -23,6 +23,7 @@ import (
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/core"
 	"pinfold/services/gateway/internal/core/rpcerr"
+	"pinfold/services/gateway/internal/core/schedule"
 )
 
 // Handler implements RulesService.
@@ -112,8 +113,11 @@ func (h *Handler) ChangeRules(ctx context.Context, req *gatewayv1.ChangeRulesReq
 		return gatewayv1.ChangeRulesResponse_builder{Problems: problems}.Build(), nil
 	}
 	b.Consequences = consequences(old.Rules, next.Rules, h.Now(), h.census(ctx, old, next.Rules))
+	if b.Schedule, err = h.Schedule.Review(ctx, schedule.Change{Before: old.Rules, After: next.Rules, Keep: req.GetKeepSchedule()}); err != nil {
+		return nil, err
+	}
 	if !req.GetDryRun() {
-		if err := h.apply(ctx, old, next); err != nil {
+		if err := h.apply(ctx, old, next, req.GetKeepSchedule()); err != nil {
 			return nil, err
 		}
 	}
@@ -150,7 +154,7 @@ func (h *Handler) refusals(ctx context.Context, old current, next fact.Rules) (f
 
 // apply saves the zone's name before the rules, together with the name that it replaces. If the second write fails, the old name still
 // matches the log.
-func (h *Handler) apply(ctx context.Context, old current, next named) error {
+func (h *Handler) apply(ctx context.Context, old current, next named, keepSchedule bool) error {
 	if next.zone != old.zone {
 		s := old.setting
 		s.Saved, s.Value, s.By, s.At = true, []byte(next.zone+" "+old.zone), gate.CallerOf(ctx).Operator.Name, h.Now()
@@ -162,6 +166,6 @@ func (h *Handler) apply(ctx context.Context, old current, next named) error {
 			return rpcerr.FromVault(err)
 		}
 	}
-	_, err := h.Adopt(ctx, gatewayv1.AdoptRulesRequest_builder{Rules: eventlog.RulesToProto(next.Rules), After: uint64(old.seq)}.Build())
+	_, err := h.Adopt(ctx, gatewayv1.AdoptRulesRequest_builder{Rules: eventlog.RulesToProto(next.Rules), After: uint64(old.seq), KeepSchedule: keepSchedule}.Build())
 	return err
 }
