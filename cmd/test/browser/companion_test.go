@@ -179,6 +179,7 @@ func goOn(alice, bob guest, link string) {
 	bob.press("signIn")
 	bob.sees("sessions")
 	bob.openMe("data")
+	bob.sees("recordKeeps")
 	bob.confirm("erase")
 	bob.sees("erased")
 	bob.press("proceed")
