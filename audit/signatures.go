@@ -88,14 +88,25 @@ func (c *run) verify(games string, out *findings) {
 			continue
 		}
 		sum := sha256.Sum256(raw)
-		c.marks[i].hash, queued = [16]byte(sum[:16]), append(queued, i)
+		c.marks[i].hash = [16]byte(sum[:16])
+		if key.prepared == nil {
+			c.setVerdict(i, statement.Verify(key.key, raw, signature), out)
+			continue
+		}
+		queued = append(queued, i)
 		queue.Add(key.prepared(), raw, signature)
 	}
 	for n, valid := range queue.Verify() {
-		e := c.entries[queued[n]]
-		if c.marks[queued[n]].ok = valid; !valid {
-			out.add(e.Seq, BadSignature, "the pin's valid signature on its statement", "an invalid signature: "+describeStatement(e.Fact))
-		}
+		c.setVerdict(queued[n], valid, out)
+	}
+}
+
+// setVerdict records whether the signature of statement i is valid.
+func (c *run) setVerdict(i int, valid bool, out *findings) {
+	c.marks[i].ok = valid
+	if !valid {
+		e := c.entries[i]
+		out.add(e.Seq, BadSignature, "the pin's valid signature on its statement", "an invalid signature: "+describeStatement(e.Fact))
 	}
 }
 

@@ -1,4 +1,4 @@
-// Package sigcheck verifies many Ed25519 signatures of the same key, about twice as fast as crypto/ed25519.
+// Package sigcheck verifies many Ed25519 signatures of the same key, about 1.6 times as fast as crypto/ed25519.
 //
 // It computes the same equation, R = [S]B - [k]A, and accepts exactly the same signatures. Batch verification would not: it also accepts
 // signatures whose R is off by a point of small order. The gain comes from precomputed multiples of A and B (the Lim-Lee comb method),
