@@ -52,7 +52,7 @@ func (c *UpCommand) keepSecrets(ctx context.Context, logger *slog.Logger) error 
 // turnOldKeys goes by the age of the keys, and not by how long this process runs: it may be started again each day.
 func turnOldKeys(folder string, now time.Time) error {
 	f, err := access.OpenFolder(folder)
-	if err != nil || now.Sub(f.Secrets().Tokens.Made()) < turnKeysAfter {
+	if err != nil || now.Sub(f.Secrets().Tokens.Made()).Abs() < turnKeysAfter {
 		return err
 	}
 	return access.TurnFolder(folder, now)

@@ -14,6 +14,7 @@ import (
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/actstore"
 	"pinfold/internal/vault/sessionstore"
+	"pinfold/services/gateway/internal/core/auth"
 )
 
 const (
@@ -54,15 +55,32 @@ func (h *Handler) RunActions(ctx context.Context) error {
 func (h *Handler) PerformDue(ctx context.Context) error {
 	v, now := h.Vault, h.Now()
 	var failed []error
-	for _, one := range actstore.Past(v, now.Add(-actsKept)) {
-		failed = append(failed, actstore.Finish(ctx, v, one.ID))
+	if clock := h.Timekeeper.Check(); !clock.Jumped {
+		failed = append(failed, h.tidyActions(ctx, clock.Reached))
 	}
 	for _, one := range actstore.Due(v, now) {
-		if one.Kind == actstore.ActPair || one.Kind == actstore.ActExport || one.Kind == actstore.ActCreateCode { // their app asks again
+		if appRepeats(one) {
 			continue
 		}
 		if err := h.do(ctx, one.ID, now); err != nil && !errors.Is(err, vault.ErrEnded) && !errors.Is(err, actstore.ErrRefused) {
 			failed = append(failed, err)
+		}
+	}
+	return errors.Join(failed...)
+}
+
+// appRepeats reports whether the app requests the action again once it is due. The gateway performs the other actions.
+func appRepeats(a actstore.Act) bool {
+	return a.Kind == actstore.ActPair || a.Kind == actstore.ActExport || a.Kind == actstore.ActCreateCode
+}
+
+// tidyActions deletes old records, except for actions that the gateway has yet to perform. It also restarts the wait of actions that a
+// wrong clock has dated far ahead.
+func (h *Handler) tidyActions(ctx context.Context, now fact.UnixMilli) error {
+	failed := []error{actstore.Reschedule(ctx, h.Vault, now.Add(2*auth.GracePeriod), now.Add(auth.GracePeriod))}
+	for _, one := range actstore.Past(h.Vault, now.Add(-actsKept)) {
+		if one.State != actstore.ActWaiting || appRepeats(one) {
+			failed = append(failed, actstore.Finish(ctx, h.Vault, one.ID))
 		}
 	}
 	return errors.Join(failed...)
