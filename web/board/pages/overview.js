@@ -47,11 +47,12 @@ function drawAttention(board, overview, now) {
 	const problems = attention(overview.attention);
 	if (clockJumped(board.store)) problems.unshift(clockProblem(board));
 	const requests = problems.filter(({ request }) => request);
+	const detailsLabel = clockJumped(board.store) ? "" : consoleWords.technical; // the banner then has that label
 	const backupMs = Number(overview.lastBackupMs);
 	return h("section", { className: "card", id: "attention" },
 		h("h2", {}, words.needsAttention),
 		problems.length ? lines("ul", problems) : h("p", {}, words.calm),
-		requests.length > 0 && more(consoleWords.technical, h("div", { className: "stack" }, requests.map(describeRequest))),
+		requests.length > 0 && more(detailsLabel, h("div", { className: "stack" }, requests.map(describeRequest))),
 		backupMs > 0 && h("p", { className: "quiet" }, words.lastBackup({ when: fromNow(Math.min(backupMs, now), now) })));
 }
 

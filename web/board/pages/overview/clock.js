@@ -34,6 +34,6 @@ export function clockProblem(board) {
 		id: "clock_jumped",
 		text: words.jumped,
 		hint: words.shows({ time: formatTime(now, "long") }),
-		control: board.may("direct") && button(words.confirm, { subject: "clock", run: () => confirm(board, aheadMs) }),
+		control: board.may("direct") && button(words.confirm, { className: "act", subject: "clock", run: () => confirm(board, aheadMs) }),
 	};
 }

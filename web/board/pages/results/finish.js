@@ -93,7 +93,7 @@ function drawStage(life, board) {
 	if (stage === "STAGE_FINISH_INTERRUPTED") return callout("error", paragraphs([words.interrupted]));
 	if (stage === "STAGE_FINISHING") return undefined;
 	if (isJoinable(life)) return paragraphs([words.about, words.adviceUndated]);
-	const advice = store.now() < Number(finishAdvisedMs) && words.advice({ day: formatDay(finishAdvisedMs) });
+	const advice = board.store.now() < Number(finishAdvisedMs) && words.advice({ day: formatDay(finishAdvisedMs) });
 	const when = stage === "STAGE_CLOSED" ? words.soon : words.possible({ time: formatTime(uploadsEnd(life), "long") });
 	return paragraphs([words.about, advice, words.first, !mayFinish && when]);
 }
