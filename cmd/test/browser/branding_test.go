@@ -19,8 +19,10 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
+	"pinfold/internal/testkit/eventtest"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
 )
 
 const lisbonRules = `{
@@ -77,18 +79,29 @@ func TestCompanionBranding(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 4*harness.Timeout)
 	defer cancel()
 	dir, at := t.TempDir(), harness.FreeAddress(t)
+	// A starter background arrives before its owner's consent, so the wall would delay it and their next awards by 90 seconds.
+	rules := strings.Replace(lisbonRules, `"starter_backgrounds": 1`, `"starter_backgrounds": 0`, 1)
 	writeFiles(t, dir, map[string]string{
-		"rules.json": lisbonRules, "accent.txt": "fc0", "Logo.PNG": plainPNG(color.Black), "gopher.png": plainPNG(color.RGBA{R: 255, A: 255}),
+		"rules.json": rules, "accent.txt": "fc0", "Logo.PNG": plainPNG(color.Black), "gopher.png": plainPNG(color.RGBA{R: 255, A: 255}),
 	})
 	rulesFile := filepath.Join(dir, "rules.json")
 	w := harness.StartUp(t, t.TempDir(), func(c *servecmd.UpCommand) { c.HTTP, c.Rules, c.Branding = at, cmdutil.RulesFile(rulesFile), dir })
 	if look, err := client.New(w.Desk).Look(ctx); err != nil || look.GetName() != "GopherConf Lisbon" || look.GetAccent() != "#ffcc00" || look.GetLogo() == nil {
 		t.Errorf("GetLook: got %v, %v", look, err)
 	}
-	ana, ben := harness.NewPerson(0), harness.NewPerson(1)
-	w.Enrol(t, ana, ben)
-	w.SetCard(t, ana, cardv1.Card_builder{OnWall: true})
-	w.SetCard(t, ben, cardv1.Card_builder{OnWall: true}) // the wall delays an award that comes from a hidden friend
+	ana, ben, cleo := harness.NewPerson(0), harness.NewPerson(1), harness.NewPerson(2)
+	w.Enrol(t, ana, ben, cleo)
+	for name, p := range map[string]*harness.Person{"Ana": ana, "Ben": ben, "Cleo": cleo} { // a hidden friend would also delay an award
+		w.SetCard(t, p, cardv1.Card_builder{OnWall: true, Name: cardv1.Field_builder{Text: name, Audience: cardv1.Audience_AUDIENCE_EVERYONE}.Build()})
+	}
+	t.Run("the wall has their consent", func(t *testing.T) { // the watch must end before the server stops
+		eventtest.AwaitScreens(t, []<-chan string{eventtest.LookAt(t, w.GRPC)}, "after consent", "Ana Ben Cleo", "-")
+	})
+	w.Befriend(t, ana, cleo)
+	eventtest.Await(t, "the first background", func() bool {
+		awards, _ := gatewayv1.NewGatewayServiceClient(ana.Session).GetAwards(ctx, rewardsv1.GetAwardsRequest_builder{Wearer: ana.Wearer.String()}.Build())
+		return len(awards.GetBackgrounds()) == 1
+	})
 	v := wear(startBrowser(ctx, t), t, at, ana)
 	v.awaitAwardsBaseline(ana)
 	v.holdBanner()
@@ -116,7 +129,7 @@ func TestCompanionBranding(t *testing.T) {
 	directorToken := filepath.Join(t.TempDir(), "token")
 	writeFiles(t, filepath.Dir(directorToken), map[string]string{"token": w.OperatorToken(t, "direct")})
 	writeFiles(t, dir, map[string]string{
-		"accent.txt": "#800080", "rules.json": strings.NewReplacer("Conf Lisbon", "Conf </b>", "pastel-de-nata", "fish", "Pastel de Belém", "Sardinha").Replace(lisbonRules),
+		"accent.txt": "#800080", "rules.json": strings.NewReplacer("Conf Lisbon", "Conf </b>", "pastel-de-nata", "fish", "Pastel de Belém", "Sardinha").Replace(rules),
 	})
 	harness.MustRun(t, "admin", "rules", rulesFile, "--yes", "--gateway", w.At.Gateway, "--token", directorToken)
 	v.browse("about:blank", "http://"+at+"/?lang=en#awards")
