@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"pinfold/internal/domain/fact"
+	"pinfold/internal/platform/destination"
 	"pinfold/internal/platform/job"
 	"pinfold/internal/platform/retry"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
@@ -118,7 +119,7 @@ func (s *Source) Run(ctx context.Context) error {
 
 // Refresh reads the rules and the files that changed, and logs new warnings. It returns the errors of all files that cannot be used.
 // Such a file keeps its last valid content, and the other files still take effect. Only Reasons reports an image that needs too much
-// memory, because earlier releases accepted it and the event must still start.
+// memory, because earlier releases accepted it and the event must still start. The same applies to a directory that hangs.
 func (s *Source) Refresh() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -164,7 +165,7 @@ func (s *Source) refresh() error {
 		s.current.Store(e)
 	}
 	return errors.Join(slices.DeleteFunc(errs, func(err error) bool {
-		return errors.As(err, new(costError)) || errors.As(err, new(toleratedError))
+		return errors.As(err, new(costError)) || errors.As(err, new(toleratedError)) || errors.Is(err, destination.ErrHung)
 	})...)
 }
 
@@ -182,8 +183,11 @@ func (s *Source) readFiles(collectibles []fact.Sport) (errs []error) {
 	if s.dir == "" || len(collectibles) == 0 { // A gateway has no rules until it has read the start of its log.
 		return nil
 	}
-	listing, err := List(s.dir)
-	if err != nil {
+	var listing Listing
+	if err := destination.Call(context.Background(), s.dir, func(context.Context) (err error) {
+		listing, err = List(s.dir)
+		return err
+	}); err != nil {
 		return []error{err}
 	}
 	files, warnings := listing.assign(collectibles)
