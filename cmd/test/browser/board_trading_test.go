@@ -270,7 +270,7 @@ func TestBoardTrading(t *testing.T) {
 
 	t.Log("Postponing moves the schedule, unless the organiser keeps it")
 	lunch := gatewayv1.PostAnnouncementRequest_builder{Id: strings.Repeat("a", 32), Text: "Lunch is served", DueMs: now.AddDate(0, 0, 365).UnixMilli()}
-	_, err := gatewayv1.NewOrganiserServiceClient(e.Organiser(t)).PostAnnouncement(t.Context(), lunch.Build())
+	_, err = gatewayv1.NewOrganiserServiceClient(e.Organiser(t)).PostAnnouncement(t.Context(), lunch.Build())
 	eventtest.NoError(t, err)
 	for _, weeks := range []int{2, 4} {
 		next.enters("First day", day(364+7*weeks))
