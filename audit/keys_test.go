@@ -15,8 +15,7 @@ func signedRun(n, earlierPins int) *run {
 	key := newPinKey(fact.PublicKey(private[ed25519.SeedSize:]), earlierPins)
 	c := newRun(make([]eventlog.Message, n))
 	for i := range n {
-		var reported fact.HalfReported
-		reported.Half.Counter = fact.Counter(i + 1)
+		reported := fact.HalfReported{Half: fact.Half{Pin: fact.PinID{1}, Peer: fact.PinID{2}, Counter: fact.Counter(i + 1), Link: 1}}
 		reported.Signature = fact.Signature(ed25519.Sign(private, statement.AppendHalf(nil, reported.Half)))
 		c.entries[i].Seq, c.entries[i].Fact, c.keys[i] = fact.Seq(i+1), reported, key
 	}
