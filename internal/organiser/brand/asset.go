@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"strings"
 
 	"pinfold/internal/input/text"
+	"pinfold/internal/platform/destination"
 	"pinfold/internal/platform/file"
 )
 
@@ -21,7 +23,8 @@ type asset struct {
 
 // updated converts the file, unless it is the one that the asset was made from.
 func (a asset) updated(r role, e entry) asset {
-	if a.from.path == e.path && a.from.Size() == e.Size() && a.from.ModTime().Equal(e.ModTime()) && a.from.Mode() == e.Mode() {
+	same := a.from.path == e.path && a.from.Size() == e.Size() && a.from.ModTime().Equal(e.ModTime()) && a.from.Mode() == e.Mode()
+	if same && !errors.Is(a.err, destination.ErrHung) {
 		return a
 	}
 	content, err := convert(r, e)
@@ -40,7 +43,11 @@ func convert(r role, e entry) ([]byte, error) {
 		defer func() { <-converting }()
 	}
 	limit, converter := r.converter()
-	data, err := file.Read(e.path, limit)
+	var data []byte
+	err := destination.Call(context.Background(), filepath.Dir(e.path), func(context.Context) (err error) {
+		data, err = file.Read(e.path, limit)
+		return err
+	})
 	if _, tooLarge := errors.AsType[*file.TooLargeError](err); tooLarge {
 		return nil, fmt.Errorf("%w: save a smaller file", err)
 	} else if err != nil {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"log/slog"
 	"maps"
+	"path/filepath"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -184,7 +185,7 @@ func (s *Source) readFiles(collectibles []fact.Sport) (errs []error) {
 		return nil
 	}
 	var listing Listing
-	if err := destination.Call(context.Background(), s.dir, func(context.Context) (err error) {
+	if err := destination.Call(context.Background(), filepath.Clean(s.dir), func(context.Context) (err error) {
 		listing, err = List(s.dir)
 		return err
 	}); err != nil {
