@@ -237,12 +237,12 @@ func TestCompanionKeepsake(t *testing.T) {
 		u.Wait(`document.querySelector(".brand img").src.startsWith("blob:")`)
 	}
 	dan.Open(door.URL)
-	dan.sees("this browser has no copy")
+	dan.sees("This browser has no copy")
 	dan.Wait("!await " + stored("part.friends"))
 	dan.shows(".event-links a", "Privacy notice")
 	dan.screenshot("no-copy")
 	dan.Open("http://" + at + "/#pin=" + invitation) // another origin has empty storage
-	dan.sees("this browser has no copy")
+	dan.sees("This browser has no copy")
 
 	t.Log("It needs no server")
 	door.gateway.Store("")
