@@ -90,8 +90,9 @@ worker.addEventListener("install", (/** @type {any} */ event) => event.waitUntil
 worker.addEventListener("activate", (/** @type {any} */ event) => event.waitUntil(Promise.all([worker.clients.claim(), clean()])));
 worker.addEventListener("message", (/** @type {any} */ event) => event.waitUntil(storeLanguages().catch(() => {}))); // the next visit tries again
 worker.addEventListener("fetch", (/** @type {any} */ event) => {
-	const { origin, pathname, search } = new URL(event.request.url);
+	const { origin, pathname, search, searchParams } = new URL(event.request.url);
 	if (origin !== location.origin || search === "?current") return; // lib/brand.js asks for the current look
+	if (searchParams.has("movedFrom")) return; // lib/moved.js follows a redirect
 	const version = files[pathname] ?? pathname.match(lookImage)?.[1], ignoreSearch = pathname === look || pathname.startsWith(assets);
 	if (version || ignoreSearch) event.respondWith(caches.match(`${pathname}?${version}`, { ignoreSearch }).catch(() => undefined).then(kept => kept ?? fetchMissing(event.request, pathname)));
 });

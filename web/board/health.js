@@ -1,9 +1,11 @@
 /** The gateway's health: a banner above the page, and a line in the menu. */
 
-import { Refused } from "../lib/api.js";
+import { Refused, redirected } from "../lib/api.js";
+import { button } from "../lib/ui/action.js";
 import { h } from "../lib/ui/draw.js";
 import consoleWords from "../words/board/console.js";
 import words from "../words/board/main.js";
+import movedWords from "../words/moved.js";
 import { formatTime, withEventTimes } from "./dates.js";
 import { count, technical } from "./parts.js";
 
@@ -32,6 +34,7 @@ export function gatewayHealth(store) {
 
 	/** What is wrong with the gateway, if anything. @returns {{ text: string, details?: string } | undefined} */
 	function trouble() {
+		if (redirected) return { text: words.redirected };
 		if (state.error instanceof Refused && state.error.reason === "LOG_FULL") return { text: words.diskFull };
 		if (silentSince) return { text: words.silent({ time: formatTime(silentSince, "clock") }) };
 		if (!state.value) return undefined;
@@ -43,7 +46,8 @@ export function gatewayHealth(store) {
 	/** It is empty while the gateway is healthy. */
 	function drawBanner() {
 		const { text, details } = trouble() ?? {};
-		return h("div", { id: "state", role: "status", className: silentSince ? "silent" : undefined }, text, details && technical(details));
+		const follow = redirected && [" ", button(movedWords.follow, { run: () => location.reload() })];
+		return h("div", { id: "state", role: "status", className: silentSince ? "silent" : undefined }, text, follow, details && technical(details));
 	}
 
 	function drawLine() {

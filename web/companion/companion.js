@@ -7,6 +7,7 @@ import { closeDialogsOnBack } from "./back.js";
 import { fetchViews } from "./loadviews.js";
 import { hasCode, hasOffer, signCode, takeOffer } from "./model/address.js";
 import { pinInUse, run } from "./session.js";
+import { reportMove } from "./view/connection.js";
 import { clearProblems, find, mountMessages, problem } from "./view/screen.js";
 
 /** Reports whether a reload would lose nothing, such as typed text or a Bluetooth link. */
@@ -20,6 +21,7 @@ addEventListener("click", event => { if (event.target instanceof Element && even
 addEventListener("hashchange", () => { if (hasCode() || (hasOffer() || signCode(location.hash)) && find("header").hidden) location.reload(); });
 
 mountMessages();
+reportMove();
 takeOffer();
 closeDialogsOnBack();
 setTitle("");

@@ -30,6 +30,9 @@ const pollSpacing = 2_000;
 /** Events: "interrupted" when a stream stalls or fails with a transient error, and "flowing" with each message of a stream. */
 export const streams = new EventTarget();
 
+/** Whether the latest response was a redirect: see moved.js. `streams` gets a "redirect" event when this changes. */
+export let redirected = false;
+
 /** Why a call failed. */
 export class Refused extends Error {
 	/** @param {Message} error as Connect writes it: code, message, details. The page's own errors give a reason instead of details. */
@@ -82,6 +85,10 @@ export async function post(method, headers, body, { token, signal, keepalive }) 
 			method: "POST", body, signal, keepalive, cache: "no-store", redirect: "manual", credentials: omitCookies ? "omit" : "same-origin",
 			headers: { ...headers, ...token && { Authorization: `Bearer ${token}` } },
 		});
+		if (redirected !== (answer.type === "opaqueredirect")) {
+			redirected = !redirected;
+			streams.dispatchEvent(new Event("redirect"));
+		}
 		if (!isFromGateway(answer)) {
 			answer.body?.cancel().catch(() => {});
 			throw new Refused({ code: "unavailable", message: `HTTP ${answer.status || "redirect"} from a proxy or a captive portal` });

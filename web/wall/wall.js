@@ -1,9 +1,11 @@
 /** The wall: who met whom, as a gateway tells it, or as a film does (film.js), which is the same page without a gateway. */
 
-import { Pauses, sleep, streams, watch } from "../lib/api.js";
+import { Pauses, redirected, sleep, streams, watch } from "../lib/api.js";
 import { applyBrand } from "../lib/brand.js";
+import { hasMoved } from "../lib/moved.js";
 import { qrCode } from "../lib/qr.js";
 import { loadPublicURL, publicURL } from "../lib/site.js";
+import movedWords from "../words/moved.js";
 import words from "../words/wall.js";
 import { Album } from "./album.js";
 import { showAnnouncement } from "./announcement.js";
@@ -285,7 +287,8 @@ async function* live() {
 			document.removeEventListener("visibilitychange", hide);
 		}
 		if (hidden.signal.aborted) continue;
-		if (broke) find("#away").textContent = words.away; // a poll ends without an error
+		if (broke) find("#away").textContent = redirected ? movedWords.reload : words.away; // a poll ends without an error
+		if (redirected && await hasMoved()) location.reload();
 		if (performance.now() - told > KEPT) yield null;
 		await sleep(pauses.next(broke, 24_000));
 	}

@@ -1000,6 +1000,13 @@ declare module "*/words/meeting.js" {
 	export default words;
 }
 
+declare module "*/words/moved.js" {
+	const words: {
+		"arrived": Template<"host">;
+	} & Phrases<"follow" | "redirected" | "reload">;
+	export default words;
+}
+
 declare module "*/words/parts.js" {
 	const words: {
 		"metals": Phrases<"copper" | "gold" | "nickel" | "silver">;
