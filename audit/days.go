@@ -13,7 +13,8 @@ import (
 const dayTolerance = time.Hour
 
 // A dayCheck compares the day of each pack and visit with the log's two clocks: the time at which the command was stored, and the latest
-// time that a gateway or an operator recorded. One match is enough, because either clock may be wrong.
+// time that a gateway or an operator recorded. One match is enough, because either clock may be wrong. A visit that arrived late
+// must have the day of its scan, at most [fact.MaxScanAge] earlier.
 type dayCheck struct {
 	zone, former []fact.ZoneOffset
 	changed      fact.UnixMilli // when zone replaced former
@@ -23,6 +24,7 @@ type dayCheck struct {
 func (d *dayCheck) check(e fact.Entry, out *findings) {
 	var day fact.Day
 	var command string
+	var scanned fact.UnixMilli
 	switch f := e.Fact.(type) {
 	case fact.RulesAdopted:
 		if !slices.Equal(f.Rules.Zone, d.zone) {
@@ -36,11 +38,15 @@ func (d *dayCheck) check(e fact.Entry, out *findings) {
 		day, command = f.Day, fmt.Sprintf("pack %d of wearer %v", f.Pack, f.Wearer)
 	case fact.PlaceVisited:
 		day, command = f.Day, fmt.Sprintf("a visit to place %d by wearer %v", f.Edition, f.Wearer)
+		scanned = f.Scanned
 	}
 	if command == "" || d.zone == nil {
 		return
 	}
 	for _, t := range []fact.UnixMilli{e.Stored, d.recorded} {
+		if scanned != 0 && scanned <= t && scanned >= t.Add(-fact.MaxScanAge-dayTolerance) {
+			t = scanned
+		}
 		if dayNear(day, d.zone, t) || d.former != nil && e.Stored <= d.changed.Add(dayTolerance) && dayNear(day, d.former, t) {
 			return
 		}

@@ -307,6 +307,30 @@ func TestTradingDays(t *testing.T) {
 	}
 }
 
+func TestLateVisitDays(t *testing.T) {
+	t.Parallel()
+	const noon fact.UnixMilli = 1_600_138_800_000 // in Tokyo
+	today := rules.DayAt(verifyRules().Zone, noon)
+	for name, tt := range map[string]struct {
+		age  time.Duration
+		day  fact.Day
+		want string
+	}{
+		"yesterday":     {20 * time.Hour, today - 1, audit.Clean},
+		"at the limit":  {48 * time.Hour, today - 2, audit.Clean},
+		"too old":       {50 * time.Hour, today - 2, audit.Suspect},
+		"another day":   {20 * time.Hour, today - 2, audit.Suspect},
+		"in the future": {-20 * time.Hour, today + 1, audit.Suspect},
+	} {
+		m := openMarket(newVerifyWorld(t))
+		m.pass(noon)
+		m.add(fact.PlaceVisited{Wearer: m.ben, Edition: placeEdition, Day: tt.day, Scanned: noon.Add(-tt.age)})
+		if got := verify(t, m.messages(), audit.Options{}); got.Verdict != tt.want {
+			t.Errorf("%s: got %s with %v, want %s", name, got.Verdict, got.Findings, tt.want)
+		}
+	}
+}
+
 func TestOwners(t *testing.T) {
 	m := openMarket(newVerifyWorld(t))
 	m.play()

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -36,6 +37,13 @@ func (a *Attendee) OpenPack(ctx context.Context, pack uint32) ([]*logv1.Copy, er
 func (a *Attendee) VisitPlace(ctx context.Context, sign string) (*gatewayv1.VisitPlaceResponse, error) {
 	return trade(ctx, a, "visit place", func(ctx context.Context, s *Session) (*gatewayv1.VisitPlaceResponse, error) {
 		return s.VisitPlace(ctx, sign)
+	})
+}
+
+// VisitPlaceAt is like [Session.VisitPlaceAt], with retries.
+func (a *Attendee) VisitPlaceAt(ctx context.Context, sign string, scanned time.Time) (*gatewayv1.VisitPlaceResponse, error) {
+	return trade(ctx, a, "visit place", func(ctx context.Context, s *Session) (*gatewayv1.VisitPlaceResponse, error) {
+		return s.VisitPlaceAt(ctx, sign, scanned)
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"regexp"
 	"strings"
+	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -56,13 +57,29 @@ var placePattern = regexp.MustCompile(`(?i)#place=([a-z0-9-]+)`)
 // VisitPlace collects a place's pin. The sign is the link in its QR code, or the code in that link. A repeated call returns the
 // same copy. The copy's number is 0 if none was left.
 func (s *Session) VisitPlace(ctx context.Context, sign string) (*gatewayv1.VisitPlaceResponse, error) {
+	return s.visitPlace(ctx, sign, 0)
+}
+
+// VisitPlaceAt is like [Session.VisitPlace] for a sign that was scanned earlier, by this machine's clock. For 48 hours, and until the
+// grace period ends, the visit counts for the day of the scan.
+func (s *Session) VisitPlaceAt(ctx context.Context, sign string, scanned time.Time) (*gatewayv1.VisitPlaceResponse, error) {
+	if _, err := s.fresh(ctx); err != nil { // a resumed session has yet to learn the gateway's time
+		return nil, callError(err)
+	}
+	s.mu.Lock()
+	scanned = scanned.Add(s.ahead)
+	s.mu.Unlock()
+	return s.visitPlace(ctx, sign, scanned.UnixMilli())
+}
+
+func (s *Session) visitPlace(ctx context.Context, sign string, scannedMs int64) (*gatewayv1.VisitPlaceResponse, error) {
 	code := unescapeLink(withoutInvisible(sign))
 	if match := placePattern.FindStringSubmatch(code); match != nil {
 		code = match[1]
 	} else if strings.ContainsAny(code, "#/") { // not quoted, because it may be an invitation
 		return nil, &Error{Reason: gatewayv1.Reason_REASON_MALFORMED, Detail: "the link is not from a place's sign: scan the sign"}
 	}
-	return tradingCommand(s.trading().VisitPlace(ctx, gatewayv1.VisitPlaceRequest_builder{Code: code}.Build()))
+	return tradingCommand(s.trading().VisitPlace(ctx, gatewayv1.VisitPlaceRequest_builder{Code: code, ScannedMs: scannedMs}.Build()))
 }
 
 // MakeOffer offers one of the wearer's copies to a friend, for any copy of the wanted edition, or as a gift if wanted is 0. A repeated call

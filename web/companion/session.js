@@ -9,7 +9,7 @@ import { SoftwarePin } from "../lib/pin.js";
 import { h } from "../lib/ui/draw.js";
 import words from "../words/companion.js";
 import { loadViews } from "./loadviews.js";
-import { clearHash, hasCode, holdOffer, holdSign, resumeOffer } from "./model/address.js";
+import { clearHash, hasCode, holdOffer, holdSign, resumeOffer, signCode } from "./model/address.js";
 import { reportConnection } from "./view/connection.js";
 import { digitsScreen, openCode, pair, welcome } from "./view/join.js";
 import { device, pinForm } from "./view/pins.js";
@@ -138,7 +138,7 @@ async function runVisits() {
 	let notice = "";
 	pinInUse ??= await storedPin();
 	await showEnd();
-	await holdSign();
+	if (signCode(location.hash)) await holdSign(pinInUse && await App.of(pinInUse));
 	if (!pinInUse && navigator.serviceWorker?.controller) void refreshBrand(); // the offline copy may be of an earlier event
 	if (hasCode()) {
 		const current = pinInUse;

@@ -1,6 +1,6 @@
 /** The album, suggested swaps, packs, the news of trades and scanned signs. */
 
-import { editSigns } from "../companion/model/address.js";
+import { editSigns, holdSign } from "../companion/model/address.js";
 import { albumPages, bestSwap, entriesOf } from "../companion/model/editions.js";
 import { loadLook, saveLook } from "../companion/model/look.js";
 import { Signs } from "../companion/model/signs.js";
@@ -13,7 +13,7 @@ import { pictureIn } from "../lib/enamel-picture.js";
 import { drawNow, mount } from "../lib/ui/draw.js";
 import words from "../words/trading.js";
 import { equal, test } from "./harness.js";
-import { a, modelTest } from "./model.js";
+import { a, advance, modelTest } from "./model.js";
 import { until } from "./tab.js";
 import { click, clickNow } from "./view.js";
 
@@ -80,6 +80,30 @@ modelTest("lost responses, news and a restore", async () => {
 	signs.run();
 	await until(() => signs.outcomes.length === 2);
 	equal([signs.outcomes.map(outcome => outcome.again), await editSigns(all => all)], [[false, true], []]);
+});
+
+modelTest("signs that had to wait are sent with the gateway's time of their scan", async () => {
+	const dayMs = 86_400_000, { store } = a, sent = [];
+	const app = Object.assign(new EventTarget(), { wearer: "w", nowMs: 100 * dayMs }); // the device's date is decades ahead
+	const refusal = why => Object.assign(new Refused({ code: "failed_precondition" }), { metadata: { refusal: why } });
+	const responses = [{ number: 1 }, new Refused({ code: "invalid_argument" }), { number: 2 }, refusal("WRONG_DAY"), { number: 3 }];
+	app.call = async (_, { code, scannedMs }) => {
+		sent.push(`${code} ${scannedMs ? Math.round(scannedMs / dayMs) : "now"}`);
+		if (responses[0] instanceof Refused) throw responses.shift();
+		return responses.shift();
+	};
+	await editSigns(() => [{ code: "released" }]);
+	for (const [code, account] of [["unjoined"], ["party", app], ["party", app], ["party", app]]) {
+		history.replaceState(null, "", `#place=${code}`);
+		await holdSign(account);
+		advance(dayMs);
+		app.nowMs += dayMs;
+	}
+	const signs = new Signs({ app, store, trading: new Trading(app, store), signal: new AbortController().signal });
+	signs.run();
+	await until(() => signs.outcomes.length === 3);
+	equal(sent, ["released now", "unjoined 100", "unjoined 100", "party 101", "party 102"]);
+	equal([signs.outcomes.map(outcome => outcome.number), await editSigns(all => all)], [[1, 2, 3], []]);
 });
 
 modelTest("an offer that ends without a trade is reported once", async () => {

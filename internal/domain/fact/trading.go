@@ -1,6 +1,9 @@
 package fact
 
-import "fmt"
+import (
+	"fmt"
+	"time"
+)
 
 // EditionID identifies an edition, which is one design of trading pin. It is never 0.
 type EditionID uint32
@@ -58,11 +61,15 @@ type PackOpened struct {
 	Order
 }
 
+// MaxScanAge is how long after its scan a visit can still count for that day.
+const MaxScanAge = 48 * time.Hour
+
 // PlaceVisited reports that a wearer scanned the sign of a place.
 type PlaceVisited struct {
 	Wearer  WearerID
 	Edition EditionID // the place's pin
-	Day     Day       // the local day, by the gateway's clock
+	Day     Day       // the local day of Scanned, or else by the gateway's clock
+	Scanned UnixMilli // according to the app; 0 unless the visit arrived after Day
 	Order
 }
 

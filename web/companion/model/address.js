@@ -70,7 +70,16 @@ export async function resumeOffer() {
 /** Returns the code in a sign's link, or "". @param {string} link */
 export const signCode = link => link.match(/#place=([\w-]{1,64})/i)?.[1] ?? "";
 
-/** @typedef {{ code: string, visited?: number[] }} Sign visited lists the wearer's places at the first attempt to send the code */
+/**
+ * @typedef {object} Sign
+ * @property {string} code
+ * @property {number} [deviceMs] the time of the scan by the device's clock. Earlier releases stored none
+ * @property {number} [gatewayMs] the same by the gateway's clock, if an account was open
+ * @property {number[]} [visited] the wearer's places at the first attempt to send the code
+ */
+
+/** In every time zone, a day starts with a quarter of an hour. @param {Sign} sign */
+const quarterOf = ({ gatewayMs, deviceMs = 0 }) => Math.floor((gatewayMs ?? deviceMs) / 900_000);
 
 /** Edits the scanned signs that the gateway has not answered, oldest first, and returns them. @param {(signs: Sign[]) => Sign[]} edit @returns {Promise<Sign[]>} */
 export const editSigns = edit => change(async c => {
@@ -81,8 +90,13 @@ export const editSigns = edit => change(async c => {
 	return signs;
 });
 
-/** Stores the sign in the address, if there is one. It needs no account. */
-export async function holdSign() {
-	const code = signCode(location.hash);
-	if (code) await editSigns(signs => signs.some(sign => sign.code === code) ? signs : [...signs, { code }]);
+/**
+ * Stores the sign in the address, if there is one. It needs no account. A later scan is stored too, because only one of them may be on
+ * the place's day.
+ * @param {import("../../lib/app.js").App} [app]
+ */
+export async function holdSign(app) {
+	const scan = { code: signCode(location.hash), deviceMs: Date.now(), gatewayMs: app?.wearer ? app.nowMs : undefined };
+	const isSame = (/** @type {Sign} */ sign) => sign.code === scan.code && quarterOf(sign) === quarterOf(scan);
+	if (scan.code) await editSigns(signs => signs.some(isSame) ? signs : [...signs, scan]);
 }

@@ -76,7 +76,7 @@ func (h *Handler) HoldingsAt(ctx context.Context, minSeq uint64) (*rewardsv1.Hol
 
 // ListSpares implements TradingService.
 func (h *Handler) ListSpares(ctx context.Context, req *gatewayv1.ListSparesRequest) (*gatewayv1.ListSparesResponse, error) {
-	if err := h.checkOpen(); err != nil { // the finish deletes the cards that say who is in ghost mode
+	if err := h.checkOpen(h.Now()); err != nil { // the finish deletes the cards that say who is in ghost mode
 		return nil, err
 	}
 	if err := h.Vault.Ready(); err != nil {

@@ -5,7 +5,6 @@ package trade
 import (
 	"context"
 	"crypto/rand"
-	"strings"
 
 	"google.golang.org/grpc/codes"
 
@@ -37,19 +36,20 @@ type trader struct {
 	day    fact.Day
 }
 
-func (h *Handler) checkOpen() error {
+// checkOpen accepts an action from before closing, until the grace period ends.
+func (h *Handler) checkOpen(acted fact.UnixMilli) error {
 	return h.Runner.Query(func(_ fact.Seq, r view.Reader) error {
-		if _, closes := gateway.Schedule(r); closes != 0 && h.Now() >= closes {
+		if _, closes := gateway.Schedule(r); closes != 0 && (acted >= closes || h.Now() > gateway.EarliestFinish(r)) {
 			return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_CLOSED, "trading: the event closed at %v", closes)
 		}
 		return nil
 	})
 }
 
-func (h *Handler) admit(ctx context.Context) (t trader, err error) {
+func (h *Handler) admit(ctx context.Context, acted fact.UnixMilli) (t trader, err error) {
 	token := gate.CallerOf(ctx).Token
 	t.wearer, t.order = token.Wearer, fact.Order{Session: token.Session}
-	if err := h.checkOpen(); err != nil {
+	if err := h.checkOpen(acted); err != nil {
 		return t, err
 	}
 	if err := h.Vault.Ready(); err != nil {
@@ -88,7 +88,7 @@ func (h *Handler) checkFriend(ctx context.Context, wearer, friend fact.WearerID)
 
 // OpenPack implements TradingService.
 func (h *Handler) OpenPack(ctx context.Context, req *gatewayv1.OpenPackRequest) (*gatewayv1.OpenPackResponse, error) {
-	t, err := h.admit(ctx)
+	t, err := h.admit(ctx, h.Now())
 	if err != nil {
 		return nil, err
 	}
@@ -96,45 +96,6 @@ func (h *Handler) OpenPack(ctx context.Context, req *gatewayv1.OpenPackRequest) 
 	_, _ = rand.Read(command.Random[:]) // never fails
 	outcome, _, err := h.Editions.Submit(ctx, command)
 	return gatewayv1.OpenPackResponse_builder{Copies: outcome.GetCopies()}.Build(), err
-}
-
-// VisitPlace implements TradingService.
-func (h *Handler) VisitPlace(ctx context.Context, req *gatewayv1.VisitPlaceRequest) (*gatewayv1.VisitPlaceResponse, error) {
-	t, err := h.admit(ctx)
-	if err != nil {
-		return nil, err
-	}
-	place, err := h.findPlace(ctx, strings.ToLower(strings.ReplaceAll(strings.Join(strings.Fields(req.GetCode()), ""), "-", "")))
-	if err != nil {
-		return nil, err
-	}
-	outcome, again, err := h.Editions.Submit(ctx, fact.PlaceVisited{Wearer: t.wearer, Edition: fact.EditionID(place), Day: t.day, Order: t.order})
-	b := gatewayv1.VisitPlaceResponse_builder{Edition: place, Again: again}
-	for _, c := range outcome.GetCopies() {
-		b.Number = c.GetNumber()
-	}
-	return b.Build(), err
-}
-
-func (h *Handler) findPlace(ctx context.Context, code string) (uint32, error) {
-	for caughtUp := false; code != ""; caughtUp = true {
-		c, err := h.Editions.Current(ctx)
-		if err != nil {
-			return 0, err
-		}
-		for id, label := range c.Labels.GetEditions() {
-			if label.GetCode() == code {
-				return id, nil
-			}
-		}
-		if caughtUp {
-			break
-		}
-		if err := h.Vault.CatchUp(ctx); err != nil { // another gateway may have just stored the code
-			return 0, rpcerr.FromVault(err)
-		}
-	}
-	return 0, editions.Refused(fact.TradeUnknownEdition, 0)
 }
 
 // epochShift is the position of the epoch in an offer's id. A restore reuses the sequences of lost facts, so a sequence alone could name an
@@ -155,7 +116,7 @@ func (h *Handler) MakeOffer(ctx context.Context, req *gatewayv1.MakeOfferRequest
 	if err != nil {
 		return nil, err
 	}
-	t, err := h.admit(ctx)
+	t, err := h.admit(ctx, h.Now())
 	if err != nil {
 		return nil, err
 	}
@@ -170,7 +131,7 @@ func (h *Handler) MakeOffer(ctx context.Context, req *gatewayv1.MakeOfferRequest
 
 // AnswerOffer implements TradingService.
 func (h *Handler) AnswerOffer(ctx context.Context, req *gatewayv1.AnswerOfferRequest) (*rewardsv1.TradeOffer, error) {
-	t, err := h.admit(ctx)
+	t, err := h.admit(ctx, h.Now())
 	if err != nil {
 		return nil, err
 	}
