@@ -15,9 +15,6 @@ var generous = List{Max: 10_000}
 // vaultBatch is what the vault stores atomically.
 var vaultBatch = List{Max: 200, Batch: true}
 
-// editions is the most that an event can have. Every series and every place has at least one.
-var editions = List{Max: 1000}
-
 // lists has every list that a public request can contain, at any depth. TestEveryListHasALimit keeps it complete.
 var lists = map[protoreflect.FullName]List{
 	"pinfold.card.v1.Card.handles":                            generous,
@@ -31,8 +28,8 @@ var lists = map[protoreflect.FullName]List{
 	"pinfold.gateway.v1.DirectoryLink.identities":             generous,
 	"pinfold.gateway.v1.DirectoryLink.lists":                  generous,
 	"pinfold.gateway.v1.DismissScanRequest.pressed_ms":        generous,
-	"pinfold.gateway.v1.Editions.places":                      editions,
-	"pinfold.gateway.v1.Editions.series":                      editions,
+	"pinfold.gateway.v1.Editions.places":                      generous,
+	"pinfold.gateway.v1.Editions.series":                      generous,
 	"pinfold.gateway.v1.ExportLinksRequest.ids":               vaultBatch,
 	"pinfold.gateway.v1.GetNamesRequest.wearers":              {Max: 500}, // the longest page of a leaderboard or a timeline
 	"pinfold.gateway.v1.GuestSelection.ids":                   generous,
@@ -46,7 +43,7 @@ var lists = map[protoreflect.FullName]List{
 	"pinfold.gateway.v1.RegisterPinsRequest.pins":             {Max: 1000, Batch: true}, // one batch of the log
 	"pinfold.gateway.v1.RulesForm.collectibles":               generous,
 	"pinfold.gateway.v1.SaveTradingRequest.replace_codes":     generous,
-	"pinfold.gateway.v1.Series.editions":                      editions,
+	"pinfold.gateway.v1.Series.editions":                      generous,
 	"pinfold.gateway.v1.ShareMailRequest.links":               vaultBatch,
 	"pinfold.gateway.v1.StoreLinksRequest.links":              vaultBatch,
 	"pinfold.gateway.v1.UpdateInvitationsRequest.changes":     vaultBatch,

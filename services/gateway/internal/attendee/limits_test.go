@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"pinfold/client"
-	"pinfold/internal/domain/rules"
 	"pinfold/internal/testkit/eventtest"
 	"pinfold/internal/vault/invitationstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
@@ -59,13 +58,15 @@ func TestListsAreCounted(t *testing.T) {
 		_, err := gatewayv1.NewOrganiserServiceClient(organiser).SaveTrading(ctx, req)
 		return err
 	}
+	// Without the total, the first empty series would fail for its missing number of attendees.
+	eventtest.WantField(t, save(slices.Repeat([]*gatewayv1.Series{{}}, 1001)...), "editions")
 	for _, tt := range []struct {
 		field, reason string
 		limit, over   int
 		send          func(n int) error
 	}{
-		{"series", "MALFORMED", rules.MaxEditions, 60_000, func(n int) error { return save(slices.Repeat([]*gatewayv1.Series{{}}, n)...) }},
-		{"editions", "MALFORMED", rules.MaxEditions, 1001, func(n int) error {
+		{"series", "MALFORMED", 10_000, 60_000, func(n int) error { return save(slices.Repeat([]*gatewayv1.Series{{}}, n)...) }},
+		{"editions", "MALFORMED", 10_000, 10_001, func(n int) error {
 			return save(&gatewayv1.Series{}, gatewayv1.Series_builder{Editions: slices.Repeat([]*gatewayv1.Edition{{}}, n)}.Build())
 		}},
 		{"invitations", "UPLOAD_TOO_LARGE", invitationstore.MaxInvitations, 201, func(n int) error {

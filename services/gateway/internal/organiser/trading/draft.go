@@ -48,6 +48,14 @@ func newDraft(c *editions.Catalogue, req *gatewayv1.SaveTradingRequest) (*draft,
 			LastSeries: c.Labels.GetLastSeries(), LastEdition: max(c.Labels.GetLastEdition(), enamel.FirstCustomEdition-1),
 		},
 	}
+	count := len(form.GetPlaces())
+	for _, s := range form.GetSeries() {
+		count += max(len(s.GetEditions()), 1) // an empty series gets default editions
+	}
+	if count > rules.MaxEditions {
+		d.fail("editions", 0, "%d editions: want at most %d", count, rules.MaxEditions)
+		return nil, d.err
+	}
 	// The editions in force keep their labels for now, because the fold may still refuse their removal. So do those of the last save,
 	// whose rules may still be in flight.
 	for _, e := range slices.Concat(c.List, eventlog.EditionsFromProto(c.Labels.GetRules()).List) {
