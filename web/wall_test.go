@@ -6,10 +6,12 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"net/http"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -25,11 +27,18 @@ import (
 type told chan *gatewayv1.WatchWallResponse
 
 func (c told) serve(mux *http.ServeMux) {
+	var asked atomic.Bool
 	mux.HandleFunc("POST /pinfold.gateway.v1.GatewayService/GetGames", func(w http.ResponseWriter, _ *http.Request) {
+		if !asked.Swap(true) { // a proxy responds to the first call
+			w.Header().Del("Cross-Origin-Resource-Policy")
+			w.Header().Set("Content-Type", "text/html")
+			return
+		}
 		w.Header().Set("Content-Type", "application/json")
 		_, _ = w.Write([]byte(`{"publicUrl":"https://pins.example.org"}`))
 	})
 	mux.HandleFunc("POST /pinfold.gateway.v1.WallService/WatchWall", func(w http.ResponseWriter, r *http.Request) {
+		_, _ = io.Copy(io.Discard, r.Body) // or the server never notices that the page has left
 		w.Header().Set("Content-Type", "application/connect+json")
 		send := func(flags byte, text []byte) {
 			_, _ = w.Write(append(binary.BigEndian.AppendUint32([]byte{flags}, uint32(len(text))), text...))

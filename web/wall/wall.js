@@ -1,10 +1,10 @@
 /** The wall: who met whom, as a gateway tells it, or as a film does (film.js), which is the same page without a gateway. */
 
-import { Pauses, redirected, sleep, streams, watch } from "../lib/api.js";
+import { Pauses, call, persist, redirected, sleep, streams, watch } from "../lib/api.js";
 import { applyBrand } from "../lib/brand.js";
 import { hasMoved } from "../lib/moved.js";
 import { qrCode } from "../lib/qr.js";
-import { loadPublicURL, publicURL } from "../lib/site.js";
+import { publicURL, setPublicURL } from "../lib/site.js";
 import movedWords from "../words/moved.js";
 import words from "../words/wall.js";
 import { Album } from "./album.js";
@@ -302,8 +302,14 @@ function showAddress() {
 	find("#join div").replaceChildren(qrCode(href, text));
 }
 
+/** Phones may be unable to open this page's own address, so a failed call is repeated. */
+async function learnAddress() {
+	setPublicURL(await persist(() => call("GetGames")).catch(() => undefined));
+	showAddress();
+}
+
 if (!document.getElementById("film")) {
 	showAddress();
-	streams.addEventListener("flowing", () => loadPublicURL().then(showAddress), { once: true }); // the gateway is reachable now
+	streams.addEventListener("flowing", learnAddress, { once: true }); // the gateway is reachable now
 	play(live());
 }
