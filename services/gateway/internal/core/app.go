@@ -100,7 +100,7 @@ func (a *App) Connect(end eventlog.Position, brandingDir string, mail mailing.Fl
 	a.Guests = guestlist.New(guestlist.Options{URL: a.PublicURL, Now: a.Now, Logger: a.Logger, Barrier: a.Barrier, Vault: a.Vault})
 	a.Editions = &editions.Source{Services: a.Services, Log: a.Log, Committer: a.Committer, Hub: a.Hub, Vault: a.Vault}
 	a.Schedule = &schedule.Mover{
-		Now:    func() fact.UnixMilli { return a.Timekeeper.Check().Reached },
+		Now: a.Now, Clock: a.Timekeeper,
 		Logger: a.Logger, Barrier: a.Barrier, Vault: a.Vault, Editions: a.Editions, Brand: a.Brand,
 	}
 	a.Mail = eventmail.New(eventmail.Options{List: a.Guests, Look: a.Brand.Look, Flags: mail, Staff: a.Auth.Staff, Runner: a.Runner})

@@ -55,8 +55,15 @@ func (h *Handler) RunActions(ctx context.Context) error {
 func (h *Handler) PerformDue(ctx context.Context) error {
 	v, now := h.Vault, h.Now()
 	var failed []error
-	if clock := h.Timekeeper.Check(); !clock.Jumped {
-		failed = append(failed, h.tidyActions(ctx, clock.Reached))
+	clock := h.Timekeeper.Check()
+	// Restart the wait of actions that a wrong clock has dated far ahead. A clock that has fallen back would cut every wait short.
+	if !clock.Jumped || now > clock.Reached {
+		failed = append(failed, actstore.Reschedule(ctx, v, now.Add(2*auth.GracePeriod), now.Add(auth.GracePeriod)))
+	}
+	for _, one := range actstore.Past(v, clock.Reached.Add(-actsKept)) {
+		if one.State != actstore.ActWaiting || appRepeats(one) { // the others are performed below, however late
+			failed = append(failed, actstore.Finish(ctx, v, one.ID))
+		}
 	}
 	for _, one := range actstore.Due(v, now) {
 		if appRepeats(one) {
@@ -72,18 +79,6 @@ func (h *Handler) PerformDue(ctx context.Context) error {
 // appRepeats reports whether the app requests the action again once it is due. The gateway performs the other actions.
 func appRepeats(a actstore.Act) bool {
 	return a.Kind == actstore.ActPair || a.Kind == actstore.ActExport || a.Kind == actstore.ActCreateCode
-}
-
-// tidyActions deletes old records, except for actions that the gateway has yet to perform. It also restarts the wait of actions that a
-// wrong clock has dated far ahead.
-func (h *Handler) tidyActions(ctx context.Context, now fact.UnixMilli) error {
-	failed := []error{actstore.Reschedule(ctx, h.Vault, now.Add(2*auth.GracePeriod), now.Add(auth.GracePeriod))}
-	for _, one := range actstore.Past(h.Vault, now.Add(-actsKept)) {
-		if one.State != actstore.ActWaiting || appRepeats(one) {
-			failed = append(failed, actstore.Finish(ctx, h.Vault, one.ID))
-		}
-	}
-	return errors.Join(failed...)
 }
 
 // do does an act that was waited for. Two gateways may do the same, which changes nothing.

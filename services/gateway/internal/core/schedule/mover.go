@@ -26,6 +26,7 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 	"pinfold/services/gateway"
+	"pinfold/services/gateway/internal/core/clock"
 	"pinfold/services/gateway/internal/core/commit"
 	"pinfold/services/gateway/internal/core/editions"
 	"pinfold/services/gateway/internal/core/rpcerr"
@@ -43,6 +44,7 @@ const (
 // gateway can then complete the move. Every step names what it replaces, so repeating it changes nothing.
 type Mover struct {
 	Now      func() fact.UnixMilli
+	Clock    *clock.Keeper // decides which announcements are still unsent
 	Logger   *slog.Logger
 	Barrier  *commit.Barrier
 	Vault    *vault.Vault // nil in a simulation
@@ -148,8 +150,9 @@ func (m *Mover) resume(ctx context.Context) error {
 
 // complete carries out a move, and resets its record if it has one.
 func (m *Mover) complete(ctx context.Context, move *vaultv1.ScheduleMove, inForce fact.Rules, record settingstore.Setting) error {
+	reached := m.Clock.Check().Reached
 	for _, a := range move.GetAnnouncements() {
-		if err := announcementstore.Move(ctx, m.Vault, a.GetId(), fact.UnixMilli(a.GetBefore()), fact.UnixMilli(a.GetAfter()), m.Now()); err != nil {
+		if err := announcementstore.Move(ctx, m.Vault, a.GetId(), fact.UnixMilli(a.GetBefore()), fact.UnixMilli(a.GetAfter()), reached); err != nil {
 			return err
 		}
 	}
@@ -193,6 +196,7 @@ func (m *Mover) rulesInForce(ctx context.Context) (inForce fact.Rules, err error
 
 // unsent returns the announcements that attendees cannot see yet, latest first.
 func (m *Mover) unsent() ([]announcementstore.Announcement, error) {
+	reached := m.Clock.Check().Reached
 	list, err := announcementstore.List(m.Vault)
-	return slices.DeleteFunc(list, func(a announcementstore.Announcement) bool { return !a.Pending(m.Now()) }), rpcerr.FromVault(err)
+	return slices.DeleteFunc(list, func(a announcementstore.Announcement) bool { return !a.Pending(reached) }), rpcerr.FromVault(err)
 }
