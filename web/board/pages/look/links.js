@@ -16,6 +16,7 @@ const words = lookWords.links;
 const kinds = /** @type {const} */ (["privacy", "conduct", "programme"]);
 const maxLinks = 4;
 const rows = Array.from({ length: maxLinks }, (_, i) => ({ n: i + 1, label: `label${i}`, url: `url${i}` }));
+/** @type {Record<string, string>} */
 const labels = {
 	...kindNames,
 	...Object.fromEntries(rows.flatMap(({ n, label, url }) => [[label, words.label({ n })], [url, words.address({ n })]])),
