@@ -13,8 +13,7 @@ import (
 const dayTolerance = time.Hour
 
 // A dayCheck compares the day of each pack and visit with the log's two clocks: the time at which the command was stored, and the latest
-// time that a gateway or an operator recorded. One match is enough, because either clock may be wrong. A visit that arrived late
-// must have the day of its scan, at most [fact.MaxScanAge] earlier.
+// time that a gateway or an operator recorded. One match is enough, because either clock may be wrong.
 type dayCheck struct {
 	zone, former []fact.ZoneOffset
 	changed      fact.UnixMilli // when zone replaced former
@@ -24,7 +23,7 @@ type dayCheck struct {
 func (d *dayCheck) check(e fact.Entry, out *findings) {
 	var day fact.Day
 	var command string
-	var scanned fact.UnixMilli
+	var late time.Duration // how long the command may have waited on a phone
 	switch f := e.Fact.(type) {
 	case fact.RulesAdopted:
 		if !slices.Equal(f.Rules.Zone, d.zone) {
@@ -38,22 +37,20 @@ func (d *dayCheck) check(e fact.Entry, out *findings) {
 		day, command = f.Day, fmt.Sprintf("pack %d of wearer %v", f.Pack, f.Wearer)
 	case fact.PlaceVisited:
 		day, command = f.Day, fmt.Sprintf("a visit to place %d by wearer %v", f.Edition, f.Wearer)
-		scanned = f.Scanned
+		late = fact.MaxScanAge
 	}
 	if command == "" || d.zone == nil {
 		return
 	}
 	for _, t := range []fact.UnixMilli{e.Stored, d.recorded} {
-		if scanned != 0 && scanned <= t && scanned >= t.Add(-fact.MaxScanAge-dayTolerance) {
-			t = scanned
-		}
-		if dayNear(day, d.zone, t) || d.former != nil && e.Stored <= d.changed.Add(dayTolerance) && dayNear(day, d.former, t) {
+		if dayNear(day, d.zone, t, late) || d.former != nil && e.Stored <= d.changed.Add(dayTolerance) && dayNear(day, d.former, t, late) {
 			return
 		}
 	}
 	out.add(e.Seq, WrongDay, fmt.Sprintf("the day %v", rules.DayAt(d.zone, e.Stored)), fmt.Sprintf("%s on %v", command, day))
 }
 
-func dayNear(day fact.Day, zone []fact.ZoneOffset, t fact.UnixMilli) bool {
-	return day == rules.DayAt(zone, t.Add(-dayTolerance)) || day == rules.DayAt(zone, t) || day == rules.DayAt(zone, t.Add(dayTolerance))
+func dayNear(day fact.Day, zone []fact.ZoneOffset, t fact.UnixMilli, late time.Duration) bool {
+	days := []fact.Day{rules.DayAt(zone, t.Add(-late-dayTolerance)), rules.DayAt(zone, t), rules.DayAt(zone, t.Add(dayTolerance))}
+	return slices.Min(days) <= day && day <= slices.Max(days)
 }

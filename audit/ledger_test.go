@@ -278,10 +278,13 @@ func TestTradingDays(t *testing.T) {
 		before func(m *market)
 		day    fact.Day
 		want   string
+		late   bool // a sign may have been scanned offline on that day, so only the pack is suspect
 	}{
 		"today":                 {at: 12 * time.Hour, day: today, want: audit.Clean},
 		"tomorrow":              {at: 12 * time.Hour, day: today + 1, want: audit.Suspect},
-		"yesterday":             {at: 2 * time.Hour, day: today - 1, want: audit.Suspect},
+		"yesterday":             {at: 2 * time.Hour, day: today - 1, want: audit.Suspect, late: true},
+		"48 hours ago":          {at: 23 * time.Hour, day: today - 2, want: audit.Suspect, late: true},
+		"50 hours ago":          {at: 2 * time.Hour, day: today - 3, want: audit.Suspect},
 		"across midnight":       {at: time.Minute, day: today - 1, want: audit.Clean},
 		"a fast gateway":        {at: -time.Minute, day: today, want: audit.Clean},
 		"the new zone":          {at: 12 * time.Hour, before: moveWest, day: today - 1, want: audit.Clean},
@@ -300,34 +303,14 @@ func TestTradingDays(t *testing.T) {
 			pack := m.add(fact.PackOpened{Wearer: m.ben, Pack: 1, Day: tt.day})
 			visit := m.add(fact.PlaceVisited{Wearer: m.ben, Edition: placeEdition, Day: tt.day})
 			got := verify(t, m.messages(), audit.Options{})
-			if got.Verdict != tt.want || tt.want == audit.Suspect && !slices.Equal(placesOf(got), []at{{pack, audit.WrongDay}, {visit, audit.WrongDay}}) {
+			wrong := []at{{pack, audit.WrongDay}}
+			if !tt.late {
+				wrong = append(wrong, at{visit, audit.WrongDay})
+			}
+			if got.Verdict != tt.want || tt.want == audit.Suspect && !slices.Equal(placesOf(got), wrong) {
 				t.Errorf("got %s with %v, want %s", got.Verdict, got.Findings, tt.want)
 			}
 		})
-	}
-}
-
-func TestLateVisitDays(t *testing.T) {
-	t.Parallel()
-	const noon fact.UnixMilli = 1_600_138_800_000 // in Tokyo
-	today := rules.DayAt(verifyRules().Zone, noon)
-	for name, tt := range map[string]struct {
-		age  time.Duration
-		day  fact.Day
-		want string
-	}{
-		"yesterday":     {20 * time.Hour, today - 1, audit.Clean},
-		"at the limit":  {48 * time.Hour, today - 2, audit.Clean},
-		"too old":       {50 * time.Hour, today - 2, audit.Suspect},
-		"another day":   {20 * time.Hour, today - 2, audit.Suspect},
-		"in the future": {-20 * time.Hour, today + 1, audit.Suspect},
-	} {
-		m := openMarket(newVerifyWorld(t))
-		m.pass(noon)
-		m.add(fact.PlaceVisited{Wearer: m.ben, Edition: placeEdition, Day: tt.day, Scanned: noon.Add(-tt.age)})
-		if got := verify(t, m.messages(), audit.Options{}); got.Verdict != tt.want {
-			t.Errorf("%s: got %s with %v, want %s", name, got.Verdict, got.Findings, tt.want)
-		}
 	}
 }
 

@@ -35,7 +35,7 @@ export function describeEvent({ detail }, sports, { named = false, editions = {}
 		friends: detail.friends.toLocaleString(locale),
 		steps: detail.days.map((/** @type {Message} */ d) => words.daySteps({ steps: d.steps, day: formatLocal(d.day, "shortDay") })).join(words.separator),
 	});
-	if (!peerPin) return Number(tappedMs) ? words.scannedAt({ time: formatTime(tappedMs, "short") }) + sentence : sentence;
+	if (!peerPin) return sentence;
 	const time = tappedMs === "0" ? words.timeUnknown : formatTime(tappedMs, "short");
 	if (named) return (qr ? words.qrTapAt : words.tapAt)({ time }) + sentence;
 	return (qr ? words.qrTap : words.tap)({ pin: grouped(peerPin), time }) + sentence;

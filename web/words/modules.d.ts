@@ -296,7 +296,7 @@ declare module "*/words/board/look.js" {
 			"label": Template<"n">;
 			"loss": Template<"label" | "url">;
 			"problems": Phrases<"address" | "credentials" | "label" | "long_address" | "not_https" | "too_many">;
-		} & Phrases<"about" | "open" | "save" | "title">;
+		} & Phrases<"about" | "more" | "open" | "save" | "title">;
 		"maybeHeader": Template<"line">;
 		"memberUnit": Template<"n">;
 		"membersLeave": Template<"n" | "name">;
@@ -467,7 +467,6 @@ declare module "*/words/board/main.js" {
 		"qrTapAt": Template<"time">;
 		"reasons": Phrases<"compromised" | "error" | "faulty" | "fraud" | "lost" | "returned">;
 		"refusals": Phrases<"REFUSAL_BLOCKED" | "REFUSAL_CLOSED" | "REFUSAL_EXPIRED" | "REFUSAL_RETIRED_PIN" | "REFUSAL_REVOKED" | "REFUSAL_SAME_WEARER" | "REFUSAL_UNFRIENDED" | "REFUSAL_UNPAIRED_PIN">;
-		"scannedAt": Template<"time">;
 		"session": Template<"pin" | "time">;
 		"sessions": Template<"n">;
 		"silent": Template<"time">;
@@ -980,6 +979,11 @@ declare module "*/words/keepsake.js" {
 
 declare module "*/words/language.js" {
 	const words: Phrases<"choose" | "direction" | "name" | "offline" | "saveFirst">;
+	export default words;
+}
+
+declare module "*/words/links.js" {
+	const words: Phrases<"conduct" | "privacy" | "programme">;
 	export default words;
 }
 

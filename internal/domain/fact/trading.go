@@ -68,8 +68,7 @@ const MaxScanAge = 48 * time.Hour
 type PlaceVisited struct {
 	Wearer  WearerID
 	Edition EditionID // the place's pin
-	Day     Day       // the local day of Scanned, or else by the gateway's clock
-	Scanned UnixMilli // according to the app; 0 unless the visit arrived after Day
+	Day     Day       // the local day of the scan, at most MaxScanAge before the gateway received it
 	Order
 }
 

@@ -52,10 +52,6 @@ func commandOf(e fact.Entry) fact.Seq {
 		return e.Derivation.Cause
 	case fact.OfferEnded:
 		return f.Offer
-	case fact.CopyIssued:
-		if f.Series == 0 {
-			return e.Derivation.Cause
-		}
 	}
 	return 0
 }
@@ -115,10 +111,6 @@ func (l *line) tellTrading(ev *Event) {
 			ev.Order, ev.Text = command.Order, fmt.Sprintf("The answer to the offer at sequence %d was refused", command.Offer)
 		}
 		ev.Text += ": " + tradeRefusals[f.Refusal] + "."
-	}
-	if visit, ok := l.command.Fact.(fact.PlaceVisited); ok && visit.Scanned != 0 {
-		b.TappedMs = int64(visit.Scanned)
-		ev.Text += fmt.Sprintf(" The sign was scanned on %v.", visit.Day)
 	}
 	ev.Kind, ev.Detail = AboutTrading, b.Build()
 }

@@ -27,7 +27,7 @@ func TestTimelineOfTrading(t *testing.T) {
 	}})
 	w.add(fact.PackOpened{Wearer: ana, Pack: 1})
 	w.add(fact.PackOpened{Wearer: ana, Pack: 2})
-	w.add(fact.PlaceVisited{Wearer: ben, Edition: 900, Day: 18831, Scanned: 1_627_020_000_000})
+	w.add(fact.PlaceVisited{Wearer: ben, Edition: 900})
 	w.add(fact.PlaceVisited{Wearer: ana, Edition: 900})
 	w.meet(anaPin, cleoPin)
 	declined := offer(ana, ben, common, 0)
@@ -55,7 +55,7 @@ func TestTimelineOfTrading(t *testing.T) {
 		}},
 		{of(cleoPin), []string{"OFFER_RECEIVED Ana Was offered copy 900/1 as a gift.", "GIFT_RECEIVED Ana Received copy 900/1 as a gift."}},
 		{evidence.Of{Copy: place}, []string{
-			"COPY_FROM_PLACE Ben Visited a place and received copy 900/1. The sign was scanned on 2021-07-23.",
+			"COPY_FROM_PLACE Ben Visited a place and received copy 900/1.",
 			"SWAPPED Ana Gave copy 101/1 and received copy 900/1.",
 			"GIFT_RECEIVED Cleo Received copy 900/1 as a gift.",
 		}},

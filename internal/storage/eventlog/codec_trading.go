@@ -18,9 +18,7 @@ func tradingToProto(f fact.Fact) (*logv1.Fact, error) {
 	case fact.PackOpened:
 		b.PackOpened = ordered(&err, f.Order, logv1.PackOpened_builder{Wearer: f.Wearer[:], Pack: f.Pack, Day: int32(f.Day), Random: f.Random[:]}.Build())
 	case fact.PlaceVisited:
-		b.PlaceVisited = ordered(&err, f.Order, logv1.PlaceVisited_builder{
-			Wearer: f.Wearer[:], Edition: uint32(f.Edition), Day: int32(f.Day), ScannedMs: int64(f.Scanned),
-		}.Build())
+		b.PlaceVisited = ordered(&err, f.Order, logv1.PlaceVisited_builder{Wearer: f.Wearer[:], Edition: uint32(f.Edition), Day: int32(f.Day)}.Build())
 	case fact.CopyOffered:
 		b.CopyOffered = ordered(&err, f.Order, logv1.CopyOffered_builder{
 			Wearer: f.Wearer[:], Friend: f.Friend[:], Copy: CopyToProto(f.Copy), Wanted: uint32(f.Wanted),
@@ -64,10 +62,7 @@ func (d *decoder) trading(m *logv1.Fact) fact.Fact {
 		}
 	case logv1.Fact_PlaceVisited_case:
 		p := m.GetPlaceVisited()
-		return fact.PlaceVisited{
-			Wearer: d.wearer("wearer", p.GetWearer()), Edition: fact.EditionID(p.GetEdition()), Day: fact.Day(p.GetDay()),
-			Scanned: fact.UnixMilli(p.GetScannedMs()), Order: d.order(p),
-		}
+		return fact.PlaceVisited{Wearer: d.wearer("wearer", p.GetWearer()), Edition: fact.EditionID(p.GetEdition()), Day: fact.Day(p.GetDay()), Order: d.order(p)}
 	case logv1.Fact_CopyOffered_case:
 		p := m.GetCopyOffered()
 		return fact.CopyOffered{

@@ -134,7 +134,6 @@ func tradingFacts() []goldenFact {
 		reported("EditionsAdopted, off, ordered", fact.EditionsAdopted{Editions: fact.Editions{Off: true, Packs: editions.Packs}, After: 1_000_007, Order: by}),
 		reported("PackOpened", fact.PackOpened{Wearer: lo, Pack: 2, Day: 18831, Random: pattern[[16]byte](0x70), Order: by}),
 		reported("PlaceVisited", fact.PlaceVisited{Wearer: lo, Edition: 1_000_001, Day: 18831, Order: by}),
-		reported("PlaceVisited, scanned earlier", fact.PlaceVisited{Wearer: lo, Edition: 1_000_001, Day: 18831, Scanned: 1_627_020_000_000, Order: by}),
 		reported("CopyOffered", fact.CopyOffered{Wearer: lo, Friend: hi, Copy: rare, Wanted: common.Edition, Order: by}),
 		reported("CopyOffered, a gift", fact.CopyOffered{Wearer: hi, Friend: lo, Copy: common}),
 		reported("OfferAnswered, accepted", fact.OfferAnswered{Wearer: hi, Offer: 1_000_008, Accept: true, Order: by}),

@@ -705,15 +705,14 @@ func (b0 PackOpened_builder) Build() *PackOpened {
 
 // PlaceVisited reports that a wearer scanned the sign of a place.
 type PlaceVisited struct {
-	state                protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Wearer    []byte                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
-	xxx_hidden_Edition   uint32                 `protobuf:"varint,2,opt,name=edition,proto3"`
-	xxx_hidden_Day       int32                  `protobuf:"varint,3,opt,name=day,proto3"`
-	xxx_hidden_ScannedMs int64                  `protobuf:"varint,4,opt,name=scanned_ms,json=scannedMs,proto3"`
-	xxx_hidden_Session   []byte                 `protobuf:"bytes,14,opt,name=session,proto3"`
-	xxx_hidden_Operator  string                 `protobuf:"bytes,15,opt,name=operator,proto3"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
+	state               protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Wearer   []byte                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
+	xxx_hidden_Edition  uint32                 `protobuf:"varint,2,opt,name=edition,proto3"`
+	xxx_hidden_Day      int32                  `protobuf:"varint,3,opt,name=day,proto3"`
+	xxx_hidden_Session  []byte                 `protobuf:"bytes,14,opt,name=session,proto3"`
+	xxx_hidden_Operator string                 `protobuf:"bytes,15,opt,name=operator,proto3"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
 }
 
 func (x *PlaceVisited) Reset() {
@@ -762,13 +761,6 @@ func (x *PlaceVisited) GetDay() int32 {
 	return 0
 }
 
-func (x *PlaceVisited) GetScannedMs() int64 {
-	if x != nil {
-		return x.xxx_hidden_ScannedMs
-	}
-	return 0
-}
-
 func (x *PlaceVisited) GetSession() []byte {
 	if x != nil {
 		return x.xxx_hidden_Session
@@ -798,10 +790,6 @@ func (x *PlaceVisited) SetDay(v int32) {
 	x.xxx_hidden_Day = v
 }
 
-func (x *PlaceVisited) SetScannedMs(v int64) {
-	x.xxx_hidden_ScannedMs = v
-}
-
 func (x *PlaceVisited) SetSession(v []byte) {
 	if v == nil {
 		v = []byte{}
@@ -820,11 +808,8 @@ type PlaceVisited_builder struct {
 	Wearer []byte
 	// The id of the place's edition.
 	Edition uint32
-	// The local day of `scanned_ms`, or else by the gateway's clock, in days since 1970-01-01.
+	// The local day of the scan, in days since 1970-01-01. An offline scan may arrive up to 48 hours later.
 	Day int32
-	// The time of the scan according to the app, in milliseconds since the Unix epoch. It is 0 unless the visit counts for
-	// an earlier day than the one on which it arrived.
-	ScannedMs int64
 	// The id of the session that requested this fact, 16 bytes, or empty.
 	Session []byte
 	// The name of the operator that requested this fact, or empty.
@@ -838,7 +823,6 @@ func (b0 PlaceVisited_builder) Build() *PlaceVisited {
 	x.xxx_hidden_Wearer = b.Wearer
 	x.xxx_hidden_Edition = b.Edition
 	x.xxx_hidden_Day = b.Day
-	x.xxx_hidden_ScannedMs = b.ScannedMs
 	x.xxx_hidden_Session = b.Session
 	x.xxx_hidden_Operator = b.Operator
 	return m0
@@ -1621,13 +1605,11 @@ const file_pinfold_log_v1_trading_proto_rawDesc = "" +
 	"\x03day\x18\x03 \x01(\x05R\x03day\x12\x16\n" +
 	"\x06random\x18\x04 \x01(\fR\x06random\x12\x18\n" +
 	"\asession\x18\x0e \x01(\fR\asession\x12\x1a\n" +
-	"\boperator\x18\x0f \x01(\tR\boperator\"\xa7\x01\n" +
+	"\boperator\x18\x0f \x01(\tR\boperator\"\x88\x01\n" +
 	"\fPlaceVisited\x12\x16\n" +
 	"\x06wearer\x18\x01 \x01(\fR\x06wearer\x12\x18\n" +
 	"\aedition\x18\x02 \x01(\rR\aedition\x12\x10\n" +
-	"\x03day\x18\x03 \x01(\x05R\x03day\x12\x1d\n" +
-	"\n" +
-	"scanned_ms\x18\x04 \x01(\x03R\tscannedMs\x12\x18\n" +
+	"\x03day\x18\x03 \x01(\x05R\x03day\x12\x18\n" +
 	"\asession\x18\x0e \x01(\fR\asession\x12\x1a\n" +
 	"\boperator\x18\x0f \x01(\tR\boperator\"\xb5\x01\n" +
 	"\vCopyOffered\x12\x16\n" +

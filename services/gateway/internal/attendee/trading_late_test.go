@@ -9,6 +9,7 @@ import (
 	"pinfold/internal/domain/rules"
 	"pinfold/internal/testkit/eventtest"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway/internal/apitest"
 )
 
 func TestLateScans(t *testing.T) {
@@ -39,8 +40,8 @@ func TestLateScans(t *testing.T) {
 		eventtest.NoError(t, err)
 		e, err := last.Decode()
 		eventtest.NoError(t, err)
-		if got, late := e.Fact.(fact.PlaceVisited), sign == yesterday; (got.Scanned != 0) != late || (got.Day < dayOf(0)) != late {
-			t.Errorf("a scan %v ago: got %+v, want an earlier day and time only at yesterday's place", age, got)
+		if got, late := e.Fact.(fact.PlaceVisited), sign == yesterday; (got.Day < dayOf(0)) != late {
+			t.Errorf("a scan %v ago: got %+v, want an earlier day only at yesterday's place", age, got)
 		}
 	}
 
@@ -65,4 +66,20 @@ func TestLateScans(t *testing.T) {
 
 	f.at[0].SetClosing(t, now.Add(-time.Hour), time.Minute)
 	eventtest.WantReason(t, "after the grace period", scan(cleo, f.red, day), "CLOSED")
+}
+
+// After days of downtime, the log's time lags for an hour. A phone deletes a scan that is refused.
+func TestScanAfterDowntime(t *testing.T) {
+	t.Parallel()
+	const downtime = 5 * 24 * time.Hour
+	g, people := apitest.Start(t), eventtest.People(1, 1)
+	opening := rules.DayAt(rules.Tokyo2020().Zone, client.Now().Add(downtime))
+	signs := eventtest.NewTradingBoard(t, g.Organiser(t)).Save(func(e *gatewayv1.Editions) {
+		e.SetPlaces([]*gatewayv1.Edition{gatewayv1.Edition_builder{Name: "Hall", FirstDay: opening.String()}.Build()})
+	}).GetSigns()
+	g.Advance(downtime)
+	g.Enrol(t, people...)
+	if got, err := eventtest.AppOf(t, people[0]).Trader().VisitPlace(t.Context(), signs[0].GetCode()); err != nil || got.GetNumber() != 1 {
+		t.Errorf("got %v, %v, want the first copy", got, err)
+	}
 }

@@ -2,6 +2,7 @@ package trade
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"pinfold/internal/domain/fact"
@@ -25,11 +26,9 @@ func (h *Handler) VisitPlace(ctx context.Context, req *gatewayv1.VisitPlaceReque
 	if err != nil {
 		return nil, err
 	}
-	visit := fact.PlaceVisited{Wearer: t.wearer, Edition: fact.EditionID(place), Day: t.day, Order: t.order}
-	if scanned < now {
-		if visit, err = h.backdate(ctx, visit, scanned); err != nil {
-			return nil, err
-		}
+	visit := fact.PlaceVisited{Wearer: t.wearer, Edition: fact.EditionID(place), Order: t.order}
+	if visit.Day, err = h.dayOfVisit(ctx, visit.Edition, scanned, t.day); err != nil {
+		return nil, err
 	}
 	outcome, again, err := h.Editions.Submit(ctx, visit)
 	b := gatewayv1.VisitPlaceResponse_builder{Edition: place, Again: again}
@@ -39,28 +38,26 @@ func (h *Handler) VisitPlace(ctx context.Context, req *gatewayv1.VisitPlaceReque
 	return b.Build(), err
 }
 
-// backdate moves today's visit to the day of its scan. If the place gave no pin then, the visit stays on today while the event is open,
-// because the phone's clock may be wrong.
-func (h *Handler) backdate(ctx context.Context, visit fact.PlaceVisited, scanned fact.UnixMilli) (fact.PlaceVisited, error) {
+// dayOfVisit returns the day of the scan. If the place gave no pin then, it returns today while the event is open, because the phone's
+// clock may be wrong.
+func (h *Handler) dayOfVisit(ctx context.Context, place fact.EditionID, scanned fact.UnixMilli, today fact.Day) (fact.Day, error) {
 	names, err := h.Names()
 	if err != nil {
-		return visit, err
+		return 0, err
 	}
 	day := rules.DayAt(names.Zone, scanned)
-	if day >= visit.Day {
-		return visit, nil
+	if day == today {
+		return today, nil
 	}
 	c, err := h.Editions.Current(ctx)
 	if err != nil {
-		return visit, err
+		return 0, err
 	}
-	for _, e := range c.List {
-		if e.ID == visit.Edition && e.IssuedOn(day) {
-			visit.Day, visit.Scanned = day, scanned
-			return visit, nil
-		}
+	// The scan is after today if the clock has jumped, or the server was off for days. Its finder has still seen the sign.
+	if slices.ContainsFunc(c.List, func(e fact.Edition) bool { return e.ID == place && e.IssuedOn(day) }) {
+		return day, nil
 	}
-	return visit, h.checkOpen(h.Now())
+	return today, h.checkOpen(h.Now())
 }
 
 func (h *Handler) findPlace(ctx context.Context, code string) (uint32, error) {

@@ -70,7 +70,7 @@ func (s *Source) outcome(ctx context.Context, command fact.Fact, seq uint64, min
 		return nil, serve.Malformed("editions", err)
 	}
 	o, err := s.Services.Ownership.GetOutcome(ctx, rewardsv1.GetOutcomeRequest_builder{Command: encoded, Seq: seq, MinSeq: uint64(minSeq)}.Build())
-	if code := status.Code(err); code == codes.Unimplemented || code == codes.InvalidArgument { // it cannot decode the command
+	if status.Code(err) == codes.Unimplemented {
 		err = serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_NOT_CONFIGURED,
 			"trading: the rewards service is too old: upgrade every service first")
 	}
