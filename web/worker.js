@@ -92,7 +92,10 @@ worker.addEventListener("message", (/** @type {any} */ event) => event.waitUntil
 worker.addEventListener("fetch", (/** @type {any} */ event) => {
 	const { origin, pathname, search, searchParams } = new URL(event.request.url);
 	if (origin !== location.origin || search === "?current") return; // lib/brand.js asks for the current look
-	if (searchParams.has("movedFrom")) return; // lib/moved.js follows a redirect
+	if (searchParams.has("movedFrom")) { // lib/moved.js follows a redirect, unless the phone has gone offline
+		event.respondWith(fetch(event.request).catch(() => caches.match(`${pathname}?${files[pathname]}`)));
+		return;
+	}
 	const version = files[pathname] ?? pathname.match(lookImage)?.[1], ignoreSearch = pathname === look || pathname.startsWith(assets);
 	if (version || ignoreSearch) event.respondWith(caches.match(`${pathname}?${version}`, { ignoreSearch }).catch(() => undefined).then(kept => kept ?? fetchMissing(event.request, pathname)));
 });

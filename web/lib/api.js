@@ -33,6 +33,13 @@ export const streams = new EventTarget();
 /** Whether the latest response was a redirect: see moved.js. `streams` gets a "redirect" event when this changes. */
 export let redirected = false;
 
+/** @param {boolean} value */
+function setRedirected(value) {
+	if (value === redirected) return;
+	redirected = value;
+	streams.dispatchEvent(new Event("redirect"));
+}
+
 /** Why a call failed. */
 export class Refused extends Error {
 	/** @param {Message} error as Connect writes it: code, message, details. The page's own errors give a reason instead of details. */
@@ -85,16 +92,14 @@ export async function post(method, headers, body, { token, signal, keepalive }) 
 			method: "POST", body, signal, keepalive, cache: "no-store", redirect: "manual", credentials: omitCookies ? "omit" : "same-origin",
 			headers: { ...headers, ...token && { Authorization: `Bearer ${token}` } },
 		});
-		if (redirected !== (answer.type === "opaqueredirect")) {
-			redirected = !redirected;
-			streams.dispatchEvent(new Event("redirect"));
-		}
+		setRedirected(answer.type === "opaqueredirect");
 		if (!isFromGateway(answer)) {
 			answer.body?.cancel().catch(() => {});
 			throw new Refused({ code: "unavailable", message: `HTTP ${answer.status || "redirect"} from a proxy or a captive portal` });
 		}
 	} catch (error) {
 		if (!signal?.aborted) omitCookies = false; // a proxy may require a cookie or a client certificate
+		if (!answer && !signal?.aborted) setRedirected(false);
 		throw error;
 	}
 	if (answer.ok) return answer;
