@@ -53,7 +53,6 @@ export const welcome = (notice, offer) => new Promise(resolve => {
 		offer ? scannedNotice(offer) : paragraph(about),
 		installed && emailLinkButton(resolve, { isMain: true }),
 		pinForm(resolve),
-		BluetoothPin.offered && h("small", {}, words.deskFinds), // a hardware pin joins from this screen
 		!installed && emailLinkButton(resolve),
 		installed ? explained(words.keep.needCode, words.keep.appCode) : explained(words.joinedBefore, words.joinedBeforeHelp),
 		eventLinks(),
@@ -259,7 +258,7 @@ function decide(code, { kind, own, invited, invitedName, movable, poster, emaile
 			languageChoice({}),
 		]);
 		if (account && (!account.lost || invited) && !own) {
-			askToSwitch(kind === "CODE_KIND_JOIN" ? words.secondInvitation : words.otherAccount, { stay, leave: invited ? offer : redeem });
+			askToSwitch(kind === "CODE_KIND_JOIN" ? words.secondInvitation : words.otherAccount, { stay, leave: joins ? offer : redeem });
 		} else {
 			offer();
 		}

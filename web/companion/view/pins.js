@@ -50,7 +50,8 @@ const codeForm = component((/** @type {{ chosen: Chosen }} */ _) => {
 		h("label", {}, words.code, drawInput()),
 		h("p", { id: "code-error", className: "error", role: "alert" }, !!action.error && explain(action.error)),
 		submitButton(words.useCode, { type: "submit", action }),
-		BluetoothPin.offered && actionButton(words.bluetooth, { run: async () => chosen(await BluetoothPin.choose()) }));
+		BluetoothPin.offered && actionButton(words.bluetooth, { run: async () => chosen(await BluetoothPin.choose()) }),
+		BluetoothPin.offered && h("small", {}, words.deskFinds)); // a hardware pin joins without the join screen
 });
 
 /** A form that accepts any kind of code, or its link. A valid code opens the join screen, where a button spends it. @param {Chosen} chosen */

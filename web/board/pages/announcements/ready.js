@@ -9,6 +9,7 @@ import words from "../../../words/board/announcements.js";
 import { formatDay, formatDayIn } from "../../dates.js";
 import { field } from "../../field.js";
 import { actions, card } from "../../parts.js";
+import { clockJumped } from "../overview/clock.js";
 
 const dayMs = 86_400_000;
 
@@ -20,6 +21,7 @@ export function readyMessage(store, form) {
 
 	/** A time on the last whole day before the advised finish, or 0 unless the event is closed. */
 	function lastDay() {
+		if (clockJumped(store)) return 0;
 		const lifecycle = store.get("OverviewService/GetOverview")?.lifecycle;
 		if (lifecycle?.stage !== "STAGE_UPLOADING" && lifecycle?.stage !== "STAGE_CLOSED") return 0;
 		return Math.max(store.now(), Number(lifecycle.finishAdvisedMs) - dayMs);
