@@ -12,7 +12,6 @@ func statusList(column [3]string) string {
 	return fmt.Sprintf("Name,Email,%s\nAna Silva,ana@example.org,%s\nBen Okafor,ben@example.org,%[2]s\nCy Gone,cy@example.org,%s\n", column[0], column[1], column[2])
 }
 
-//nolint:misspell // the values are in many languages
 func TestStatusWordsMixedWithYesAndNo(t *testing.T) {
 	for _, column := range [][3]string{
 		{"Valid", "Yes", "Cancelled"},

@@ -18,7 +18,7 @@ func TestAnnouncementsAfterClockJump(t *testing.T) {
 	wall := e.wallAnnouncements()
 	e.mustAnnounce(2, announcement{Text: "Lunch", OnWall: true})
 	wall("Lunch")
-	_, err := ana.Session.Face(t.Context(), 0) // renews the token
+	_, err := ana.Face(t.Context(), 0) // renews the token
 	e.Must(err)
 	(&reader{t: t, hidden: "Winners"}).connect(e, ana.Session).await("Lunch")
 
