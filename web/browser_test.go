@@ -49,7 +49,7 @@ func open(ctx context.Context, t testing.TB, address string) {
 	if err := chromedp.Do(ctx, chromedp.Navigate(address)); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := chromedp.Run(ctx, chromedp.Poll[bool](`location.protocol === "file:" || !document.querySelector("main[hidden], #loading")`, chromedp.WithPollingTimeout(patience))); err != nil {
+	if err := browsertest.Poll(ctx, `location.protocol === "file:" || !document.querySelector("main[hidden], #loading")`, chromedp.WithPollingTimeout(patience)); err != nil {
 		t.Fatal(err)
 	}
 }

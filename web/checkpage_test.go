@@ -38,7 +38,7 @@ func startGateway(t *testing.T, key string) string {
 // wait returns once the program, of the page that is open, comes to something that is true.
 func wait(ctx context.Context, t *testing.T, program string) {
 	t.Helper()
-	if _, err := chromedp.Run(ctx, chromedp.Poll[chromedp.Void](program, chromedp.WithPollingTimeout(patience))); err != nil {
+	if err := browsertest.Poll(ctx, program, chromedp.WithPollingTimeout(patience)); err != nil {
 		said, _ := chromedp.Run(ctx, chromedp.Evaluate[string](`document.body.innerText`))
 		t.Fatalf("%s: %v; the page says\n%s", program, err, said)
 	}

@@ -77,7 +77,7 @@ func evaluate[T any](w *window, program string) T {
 // await returns once the condition holds in the page.
 func (w *window) await(condition string) {
 	w.Helper()
-	if _, err := chromedp.Run(w.ctx, chromedp.Poll[bool](condition, chromedp.WithPollingInterval(50*time.Millisecond), chromedp.WithPollingTimeout(0))); err != nil {
+	if err := browsertest.Poll(w.ctx, condition, chromedp.WithPollingInterval(50*time.Millisecond), chromedp.WithPollingTimeout(0)); err != nil {
 		w.Fatalf("%s: %v, with %s", condition, err, evaluate[string](w, `JSON.stringify([said, window.face])`))
 	}
 }
