@@ -795,6 +795,11 @@ export interface DismissScanRequest {
 export interface DismissScanResponse {
 }
 
+export type Draw =
+	| "DRAW_UNSPECIFIED"
+	| "DRAW_WEIGHTED"
+	| "DRAW_PACED";
+
 export interface DrawPinRequest {
 	design?: Design;
 	wearer: string;
@@ -826,6 +831,7 @@ export interface Edition {
 	firstDay: string;
 	lastDay: string;
 	issued: number;
+	certified: boolean;
 }
 
 export interface Editions {
@@ -835,6 +841,7 @@ export interface Editions {
 	packsPerDay: number;
 	series: Series[];
 	places: Edition[];
+	paced: boolean;
 }
 
 export interface EmailChoices {
@@ -1769,6 +1776,7 @@ export interface ListSparesRequest {
 export interface ListSparesResponse {
 	friends: Spares[];
 	issued: { [key: string]: number };
+	pool: { [key: string]: number };
 }
 
 export interface ListStaffRequest {
@@ -2570,6 +2578,7 @@ export interface SaveTradingRequest {
 	editions?: Editions;
 	attendees: number;
 	replaceCodes: number[];
+	draw: Draw;
 }
 
 export interface Scan {
@@ -2824,6 +2833,11 @@ export interface TradingSetup {
 	adopted: boolean;
 	editions?: Editions;
 	signs: Sign[];
+	attendees: number;
+	guests: number;
+	limitsFixed: boolean;
+	openJoining: boolean;
+	finished: boolean;
 }
 
 export interface UnblockRequest {

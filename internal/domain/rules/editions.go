@@ -2,6 +2,7 @@ package rules
 
 import (
 	"fmt"
+	"time"
 
 	"pinfold/internal/domain/fact"
 )
@@ -21,6 +22,7 @@ const (
 	openEditions, openWeight     = 9, 10
 	rareEditions, rareWeight     = 3, 2
 	attendeesPerRareCopy         = 10
+	oneDayPacks                  = 6 // per day, at an event of one day
 )
 
 // CheckEditions returns an error if e must not enter the log.
@@ -34,6 +36,8 @@ func CheckEditions(e fact.Editions) error {
 		return fmt.Errorf("packs per day: %d: want 1 to %d", p.PerDay, MaxPacks)
 	case len(e.List) > MaxEditions:
 		return fmt.Errorf("%d editions: want at most %d", len(e.List), MaxEditions)
+	case !e.Pacing.On() && e.Pacing != fact.Pacing{}, e.Pacing.First < 0, e.Pacing.Last != 0 && e.Pacing.Last < e.Pacing.First:
+		return fmt.Errorf("pacing: %d attendees on days %v to %v: want attendees, and the earlier day first", e.Pacing.Attendees, e.Pacing.First, e.Pacing.Last)
 	}
 	seen := map[fact.EditionID]bool{0: true}
 	for _, one := range e.List {
@@ -57,7 +61,7 @@ func DayAt(zone []fact.ZoneOffset, t fact.UnixMilli) fact.Day {
 	return LocalDay(zone, fact.Slot(int64(t)/fact.SlotLength.Milliseconds()))
 }
 
-// DefaultEditions returns the editions for an event that expects so many attendees: a series for every three whole days, and at least
+// DefaultEditions returns the unpaced editions for an event that expects so many attendees: a series for every three whole days, and at least
 // one. The first series has no first day and the last has no last day, so a pack can be opened on any day.
 func DefaultEditions(r fact.Rules, attendees uint32) fact.Editions {
 	var first fact.Day
@@ -80,6 +84,52 @@ func DefaultEditions(r fact.Rules, attendees uint32) fact.Editions {
 	return e
 }
 
+// PacingFor returns the pacing of an event. An event of at most 24 hours counts as one day, even if it passes midnight.
+func PacingFor(r fact.Rules, attendees uint32) fact.Pacing {
+	p := fact.Pacing{Attendees: max(attendees, 1)}
+	if r.Opens != 0 {
+		p.First = max(DayAt(r.Zone, r.Opens), 0)
+	}
+	switch {
+	case r.Closes == 0:
+	case r.Opens != 0 && r.Closes <= r.Opens.Add(24*time.Hour):
+		p.Last = p.First
+	default:
+		p.Last = max(DayAt(r.Zone, r.Closes-1), p.First)
+	}
+	return p
+}
+
+// PacedEditions returns the editions of a new event, without their appearance. Unlike [DefaultEditions], it spreads the series evenly over
+// the event, and gives an event of one day more packs.
+func PacedEditions(p fact.Pacing) fact.Editions {
+	e := fact.Editions{Packs: fact.Packs{Size: 3, Waiting: 3, PerDay: 3}, Pacing: p}
+	var days fact.Day
+	if p.First != 0 && p.Last != 0 {
+		days = p.Last - p.First + 1
+	}
+	if days == 1 {
+		e.Packs.PerDay = oneDayPacks
+	}
+	count := min(max(days/seriesDays, 1), maxDefaultSeries)
+	for i := range count {
+		var from, to fact.Day
+		if i > 0 {
+			from = p.First + i*days/count
+		}
+		if i < count-1 {
+			to = p.First + (i+1)*days/count - 1
+		}
+		e.List = append(e.List, DefaultSeries(uint32(i+1), p.Attendees, from, to)...)
+	}
+	return e
+}
+
+// DefaultLimit returns the number of copies of each rare pin in a default series.
+func DefaultLimit(attendees uint32) uint32 {
+	return min(max(attendees/attendeesPerRareCopy, 1), MaxCopies)
+}
+
 // DefaultSeries returns nine open and three limited editions. The id of each is 100 times the series plus its position from 1, and selects
 // its default design.
 func DefaultSeries(series, attendees uint32, first, last fact.Day) []fact.Edition {
@@ -87,7 +137,7 @@ func DefaultSeries(series, attendees uint32, first, last fact.Day) []fact.Editio
 	for i := range list {
 		list[i] = fact.Edition{ID: fact.EditionID(series*100 + uint32(i) + 1), Series: series, Weight: openWeight, First: first, Last: last}
 		if i >= openEditions {
-			list[i].Weight, list[i].Limit = rareWeight, min(max(attendees/attendeesPerRareCopy, 1), MaxCopies)
+			list[i].Weight, list[i].Limit = rareWeight, DefaultLimit(attendees)
 		}
 	}
 	return list

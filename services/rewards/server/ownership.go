@@ -75,13 +75,16 @@ func (o *ownership) CompareHoldings(ctx context.Context, req *rewardsv1.CompareH
 			return nil, err
 		}
 	}
-	b := rewardsv1.CompareHoldingsResponse_builder{Issued: map[uint32]uint32{}}
+	b := rewardsv1.CompareHoldingsResponse_builder{Issued: map[uint32]uint32{}, Pool: map[uint32]uint32{}}
 	err = o.query(ctx, req.GetMinSeq(), func(_ uint64, r view.Reader) {
 		editions, _ := trading.InForce(r)
 		for _, e := range editions.List {
 			if e.Limit != 0 {
 				b.Issued[uint32(e.ID)] = trading.CountOf(r, e.ID).Issued
 			}
+		}
+		for _, share := range trading.Pool(r, editions.List, fact.Day(req.GetDay())) {
+			b.Pool[uint32(share.Edition.ID)] = share.Copies
 		}
 		own := trading.CopiesOf(r, w)
 		var theirs []fact.Copy

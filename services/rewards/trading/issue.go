@@ -71,9 +71,12 @@ func judgePack(r kv.Reader, f fact.PackOpened) Outcome {
 	return Outcome{}
 }
 
-// drawable removes the editions that a pack cannot contain on a day.
+// drawable removes the editions that a pack cannot draw by weight on a day.
 func drawable(r kv.Reader, list []fact.Edition, day fact.Day) []fact.Edition {
-	return slices.DeleteFunc(list, func(e fact.Edition) bool { return e.Weight == 0 || !e.IssuedOn(day) || soldOut(r, e) })
+	paced := pacingOf(r).On()
+	return slices.DeleteFunc(list, func(e fact.Edition) bool {
+		return e.Weight == 0 || !e.IssuedOn(day) || paced && e.Limit != 0 || soldOut(r, e)
+	})
 }
 
 func soldOut(r kv.Reader, e fact.Edition) bool {
@@ -86,12 +89,17 @@ func openPack(tx kv.Tx, f fact.PackOpened) (derived []fact.Fact) {
 	p.Opened++
 	p.OpenedOnDay++
 	clear(p.Last[:])
-	list := editionsOf(tx)
-	for i := range headOf(tx).Packs.Size {
+	list, size := editionsOf(tx), headOf(tx).Packs.Size
+	rare, lucky := drawRare(tx, list, f)
+	for i := range size {
 		if list = drawable(tx, list, f.Day); len(list) == 0 {
 			break
 		}
-		issued := issue(tx, f.Wearer, draw(list, f.Random, byte(i)))
+		e := draw(list, f.Random, byte(i))
+		if lucky && i == size-1 {
+			e = rare
+		}
+		issued := issue(tx, f.Wearer, e)
 		p.Last[i], derived = issued.Copy, append(derived, issued)
 	}
 	store(tx, bucketPacks, f.Wearer[:], p)
@@ -104,12 +112,16 @@ func draw(list []fact.Edition, random [16]byte, i byte) fact.Edition {
 	for _, e := range list {
 		total += uint64(e.Weight)
 	}
-	sum := sha256.Sum256(append(random[:], i))
-	ticket := binary.BigEndian.Uint64(sum[:]) % total
+	ticket := randomNumber(random, i) % total
 	for ticket >= uint64(list[0].Weight) {
 		ticket, list = ticket-uint64(list[0].Weight), list[1:]
 	}
 	return list[0]
+}
+
+func randomNumber(random [16]byte, i byte) uint64 {
+	sum := sha256.Sum256(append(random[:], i))
+	return binary.BigEndian.Uint64(sum[:])
 }
 
 func issue(tx kv.Tx, w fact.WearerID, e fact.Edition) fact.CopyIssued {

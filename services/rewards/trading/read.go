@@ -15,8 +15,11 @@ func Adopted(r kv.Reader) bool { return r.Get(bucketRules, keyHead) != nil }
 
 // InForce returns the rules of trading and the sequence of their adoption, which is 0 if there was none.
 func InForce(r kv.Reader) (fact.Editions, fact.Seq) {
-	h := headOf(r)
-	return fact.Editions{Off: h.Off, Packs: h.Packs, List: editionsOf(r)}, h.Adopted
+	h, list := headOf(r), editionsOf(r)
+	for i, e := range list {
+		list[i].Appearance = appearanceOf(r, e.ID)
+	}
+	return fact.Editions{Off: h.Off, Packs: h.Packs, List: list, Pacing: pacingOf(r)}, h.Adopted
 }
 
 // Count holds the totals of an edition.

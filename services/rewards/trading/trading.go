@@ -10,6 +10,9 @@
 //  5. A place gives each wearer one copy.
 //  6. An offer never changes. It ends when it is answered, its copy moves, the friendship ends, or one of the two is erased.
 //  7. An erased wearer's copies leave circulation, and are not issued again.
+//  8. Under [fact.Pacing], rule 4 draws only open editions. A pack's last copy may come from the [Pool] instead, unless the pack is the
+//     wearer's first or is opened early.
+//  9. Each new owner of a limited copy with a recorded appearance gets a [fact.CopyReceived], after the command's other derived facts.
 //
 // The fold does not know the friendships from before the first adoption, so gateways check them. It only refuses an offer that a later
 // ending has overtaken.
@@ -28,7 +31,8 @@ import (
 func Step(tx kv.Tx, e fact.Entry) []fact.Fact {
 	switch f := e.Fact.(type) {
 	case fact.EditionsAdopted, fact.PackOpened, fact.PlaceVisited, fact.CopyOffered, fact.OfferAnswered:
-		return command(tx, e)
+		derived := command(tx, e)
+		return append(derived, receipts(tx, derived)...)
 	case fact.FriendshipFormed:
 		if Adopted(tx) && tx.Get(bucketParted, pairKey(f.Lo, f.Hi)) != nil {
 			tx.Delete(bucketParted, pairKey(f.Lo, f.Hi))
@@ -59,8 +63,7 @@ func command(tx kv.Tx, e fact.Entry) []fact.Fact {
 	}
 	switch f := e.Fact.(type) {
 	case fact.EditionsAdopted:
-		store(tx, bucketRules, keyHead, head{Adopted: e.Seq, Off: f.Editions.Off, Packs: f.Editions.Packs})
-		storeList(tx, bucketRules, keyList, f.Editions.List)
+		storeEditions(tx, e.Seq, f.Editions)
 	case fact.PackOpened:
 		return openPack(tx, f)
 	case fact.PlaceVisited:
@@ -71,6 +74,28 @@ func command(tx kv.Tx, e fact.Entry) []fact.Fact {
 		return answer(tx, f)
 	}
 	return nil
+}
+
+// receipts returns the [fact.CopyReceived] facts for the copies that a command issued or moved.
+func receipts(r kv.Reader, derived []fact.Fact) (list []fact.Fact) {
+	receive := func(w fact.WearerID, c fact.Copy, limit uint32) {
+		if appearance := appearanceOf(r, c.Edition); limit != 0 && appearance.Recorded() {
+			list = append(list, fact.CopyReceived{Wearer: w, Copy: c, Limit: limit, Appearance: appearance})
+		}
+	}
+	for _, f := range derived {
+		switch f := f.(type) {
+		case fact.CopyIssued:
+			receive(f.Wearer, f.Copy, f.Limit)
+		case fact.CopiesTraded:
+			editions := editionsOf(r)
+			given, _ := find(editions, f.Given.Edition)
+			returned, _ := find(editions, f.Returned.Edition)
+			receive(f.To, f.Given, given.Limit)
+			receive(f.From, f.Returned, returned.Limit)
+		}
+	}
+	return list
 }
 
 // Outcome is what a command has done. If it is not Done and has no Refusal, the command would take effect now.
@@ -128,7 +153,7 @@ func judge(r kv.Reader, command fact.Fact) (o Outcome, wearer fact.WearerID) {
 func judgeAdoption(r kv.Reader, f fact.EditionsAdopted) Outcome {
 	old, adopted := InForce(r)
 	switch {
-	case adopted != 0 && old.Off == f.Editions.Off && old.Packs == f.Editions.Packs && slices.Equal(old.List, f.Editions.List):
+	case adopted != 0 && old.Equal(f.Editions):
 		return Outcome{Done: true}
 	case f.After != adopted, rules.CheckEditions(f.Editions) != nil: // the log's codec admits no invalid editions
 		return Outcome{Refusal: fact.TradeStale}

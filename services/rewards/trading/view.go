@@ -12,7 +12,7 @@ import (
 
 // The buckets in the rewards view. A value is its struct's fields in order, big-endian, so the structs are a stored format.
 const (
-	bucketRules    = "trade-rules"    // keyHead -> head; keyList -> []fact.Edition
+	bucketRules    = "trade-rules"    // keyHead -> head; keyList -> []storedEdition; keyPacing -> fact.Pacing, if it is on
 	bucketCounts   = "trade-counts"   // edition -> Count
 	bucketPacks    = "trade-packs"    // wearer -> packs
 	bucketCopies   = "trade-copies"   // wearer -> []fact.Copy, sorted
@@ -23,9 +23,17 @@ const (
 	bucketTrades   = "trade-recent"   // wearer -> the ids of their latest accepted offers
 	bucketParted   = "trade-parted"   // lower wearer, higher wearer -> 1, from the end of their friendship until a new one
 	bucketRefused  = "trade-refused"  // a command's sequence -> refusal
+	bucketLooks    = "trade-looks"    // edition -> fact.Appearance, if it is recorded
+	bucketStarts   = "trade-starts"   // series -> the day of its first earned pack, if it is paced and has no dates
 )
 
-var keyHead, keyList = []byte("head"), []byte("list")
+var keyHead, keyList, keyPacing = []byte("head"), []byte("list"), []byte("pacing")
+
+type storedEdition struct {
+	ID                    fact.EditionID
+	Series, Limit, Weight uint32
+	First, Last           fact.Day
+}
 
 type head struct {
 	Adopted fact.Seq
@@ -40,6 +48,7 @@ type refusal struct {
 
 func seqKey(seq fact.Seq) []byte          { return binary.BigEndian.AppendUint64(nil, uint64(seq)) }
 func editionKey(id fact.EditionID) []byte { return binary.BigEndian.AppendUint32(nil, uint32(id)) }
+func seriesKey(series uint32) []byte      { return binary.BigEndian.AppendUint32(nil, series) }
 func pairKey(a, b fact.WearerID) []byte   { return slices.Concat(a[:], b[:]) }
 
 func visitKey(w fact.WearerID, id fact.EditionID) []byte { return slices.Concat(w[:], editionKey(id)) }
@@ -74,7 +83,50 @@ func headOf(r kv.Reader) head {
 	return h
 }
 
-func editionsOf(r kv.Reader) []fact.Edition { return loadList[fact.Edition](r, bucketRules, keyList) }
+// editionsOf returns the editions without their appearance.
+func editionsOf(r kv.Reader) []fact.Edition {
+	stored := loadList[storedEdition](r, bucketRules, keyList)
+	list := make([]fact.Edition, len(stored))
+	for i, e := range stored {
+		list[i] = fact.Edition{ID: e.ID, Series: e.Series, Limit: e.Limit, Weight: e.Weight, First: e.First, Last: e.Last}
+	}
+	return list
+}
+
+func appearanceOf(r kv.Reader, id fact.EditionID) (a fact.Appearance) {
+	value := r.Get(bucketLooks, editionKey(id))
+	n := copy(a.Name[:], value)
+	copy(a.Art[:], value[n:])
+	return a
+}
+
+func pacingOf(r kv.Reader) fact.Pacing {
+	p, _ := load[fact.Pacing](r, bucketRules, keyPacing)
+	return p
+}
+
+// storeEditions replaces the rules. Pacing and appearance have their own keys, so that the views of earlier logs keep their digests.
+func storeEditions(tx kv.Tx, adopted fact.Seq, editions fact.Editions) {
+	for _, old := range editionsOf(tx) {
+		if appearanceOf(tx, old.ID).Recorded() {
+			tx.Delete(bucketLooks, editionKey(old.ID))
+		}
+	}
+	list := make([]storedEdition, len(editions.List))
+	for i, e := range editions.List {
+		list[i] = storedEdition{ID: e.ID, Series: e.Series, Limit: e.Limit, Weight: e.Weight, First: e.First, Last: e.Last}
+		if e.Appearance.Recorded() {
+			store(tx, bucketLooks, editionKey(e.ID), e.Appearance)
+		}
+	}
+	store(tx, bucketRules, keyHead, head{Adopted: adopted, Off: editions.Off, Packs: editions.Packs})
+	storeList(tx, bucketRules, keyList, list)
+	if editions.Pacing.On() {
+		store(tx, bucketRules, keyPacing, editions.Pacing)
+	} else if pacingOf(tx).On() {
+		tx.Delete(bucketRules, keyPacing)
+	}
+}
 
 // CopiesOf returns a wearer's copies, ordered by edition and number.
 func CopiesOf(r kv.Reader, w fact.WearerID) []fact.Copy { return ReadCopies(r, w, []fact.Copy{}) }

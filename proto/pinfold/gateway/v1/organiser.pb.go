@@ -21,6 +21,54 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// Draw is the way in which packs draw limited pins.
+type Draw int32
+
+const (
+	// By weight, unless the event is paced and the request adds or changes no weight.
+	Draw_DRAW_UNSPECIFIED Draw = 0
+	// By weight, like all other pins.
+	Draw_DRAW_WEIGHTED Draw = 1
+	// From a pool that is released day by day. Afterwards, release 7c49fcf cannot read the log.
+	Draw_DRAW_PACED Draw = 2
+)
+
+// Enum value maps for Draw.
+var (
+	Draw_name = map[int32]string{
+		0: "DRAW_UNSPECIFIED",
+		1: "DRAW_WEIGHTED",
+		2: "DRAW_PACED",
+	}
+	Draw_value = map[string]int32{
+		"DRAW_UNSPECIFIED": 0,
+		"DRAW_WEIGHTED":    1,
+		"DRAW_PACED":       2,
+	}
+)
+
+func (x Draw) Enum() *Draw {
+	p := new(Draw)
+	*p = x
+	return p
+}
+
+func (x Draw) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (Draw) Descriptor() protoreflect.EnumDescriptor {
+	return file_pinfold_gateway_v1_organiser_proto_enumTypes[0].Descriptor()
+}
+
+func (Draw) Type() protoreflect.EnumType {
+	return &file_pinfold_gateway_v1_organiser_proto_enumTypes[0]
+}
+
+func (x Draw) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
 type MailAnnouncementRequest struct {
 	state                    protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Announcement  string                 `protobuf:"bytes,1,opt,name=announcement,proto3"`
@@ -738,13 +786,18 @@ func (b0 GetTradingRequest_builder) Build() *GetTradingRequest {
 
 // TradingSetup is the organiser's view of trading.
 type TradingSetup struct {
-	state               protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Version  string                 `protobuf:"bytes,1,opt,name=version,proto3"`
-	xxx_hidden_Adopted  bool                   `protobuf:"varint,2,opt,name=adopted,proto3"`
-	xxx_hidden_Editions *Editions              `protobuf:"bytes,3,opt,name=editions,proto3"`
-	xxx_hidden_Signs    *[]*Sign               `protobuf:"bytes,4,rep,name=signs,proto3"`
-	unknownFields       protoimpl.UnknownFields
-	sizeCache           protoimpl.SizeCache
+	state                  protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Version     string                 `protobuf:"bytes,1,opt,name=version,proto3"`
+	xxx_hidden_Adopted     bool                   `protobuf:"varint,2,opt,name=adopted,proto3"`
+	xxx_hidden_Editions    *Editions              `protobuf:"bytes,3,opt,name=editions,proto3"`
+	xxx_hidden_Signs       *[]*Sign               `protobuf:"bytes,4,rep,name=signs,proto3"`
+	xxx_hidden_Attendees   uint32                 `protobuf:"varint,5,opt,name=attendees,proto3"`
+	xxx_hidden_Guests      uint32                 `protobuf:"varint,6,opt,name=guests,proto3"`
+	xxx_hidden_LimitsFixed bool                   `protobuf:"varint,7,opt,name=limits_fixed,json=limitsFixed,proto3"`
+	xxx_hidden_OpenJoining bool                   `protobuf:"varint,8,opt,name=open_joining,json=openJoining,proto3"`
+	xxx_hidden_Finished    bool                   `protobuf:"varint,9,opt,name=finished,proto3"`
+	unknownFields          protoimpl.UnknownFields
+	sizeCache              protoimpl.SizeCache
 }
 
 func (x *TradingSetup) Reset() {
@@ -802,6 +855,41 @@ func (x *TradingSetup) GetSigns() []*Sign {
 	return nil
 }
 
+func (x *TradingSetup) GetAttendees() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Attendees
+	}
+	return 0
+}
+
+func (x *TradingSetup) GetGuests() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Guests
+	}
+	return 0
+}
+
+func (x *TradingSetup) GetLimitsFixed() bool {
+	if x != nil {
+		return x.xxx_hidden_LimitsFixed
+	}
+	return false
+}
+
+func (x *TradingSetup) GetOpenJoining() bool {
+	if x != nil {
+		return x.xxx_hidden_OpenJoining
+	}
+	return false
+}
+
+func (x *TradingSetup) GetFinished() bool {
+	if x != nil {
+		return x.xxx_hidden_Finished
+	}
+	return false
+}
+
 func (x *TradingSetup) SetVersion(v string) {
 	x.xxx_hidden_Version = v
 }
@@ -816,6 +904,26 @@ func (x *TradingSetup) SetEditions(v *Editions) {
 
 func (x *TradingSetup) SetSigns(v []*Sign) {
 	x.xxx_hidden_Signs = &v
+}
+
+func (x *TradingSetup) SetAttendees(v uint32) {
+	x.xxx_hidden_Attendees = v
+}
+
+func (x *TradingSetup) SetGuests(v uint32) {
+	x.xxx_hidden_Guests = v
+}
+
+func (x *TradingSetup) SetLimitsFixed(v bool) {
+	x.xxx_hidden_LimitsFixed = v
+}
+
+func (x *TradingSetup) SetOpenJoining(v bool) {
+	x.xxx_hidden_OpenJoining = v
+}
+
+func (x *TradingSetup) SetFinished(v bool) {
+	x.xxx_hidden_Finished = v
 }
 
 func (x *TradingSetup) HasEditions() bool {
@@ -840,6 +948,16 @@ type TradingSetup_builder struct {
 	Editions *Editions
 	// The sign of each place.
 	Signs []*Sign
+	// The expected number of attendees that was saved, or 0.
+	Attendees uint32
+	// The number of people on the guest list. Under pacing, default limits follow the larger of the two numbers.
+	Guests uint32
+	// Whether a limited copy exists, so that default limits no longer follow those numbers.
+	LimitsFixed bool
+	// Whether anyone can join from a poster now, and could do so repeatedly to collect a limited place pin.
+	OpenJoining bool
+	// Whether the event has finished, so that `SaveTrading` fails with `CLOSED`.
+	Finished bool
 }
 
 func (b0 TradingSetup_builder) Build() *TradingSetup {
@@ -850,6 +968,11 @@ func (b0 TradingSetup_builder) Build() *TradingSetup {
 	x.xxx_hidden_Adopted = b.Adopted
 	x.xxx_hidden_Editions = b.Editions
 	x.xxx_hidden_Signs = &b.Signs
+	x.xxx_hidden_Attendees = b.Attendees
+	x.xxx_hidden_Guests = b.Guests
+	x.xxx_hidden_LimitsFixed = b.LimitsFixed
+	x.xxx_hidden_OpenJoining = b.OpenJoining
+	x.xxx_hidden_Finished = b.Finished
 	return m0
 }
 
@@ -963,6 +1086,7 @@ type SaveTradingRequest struct {
 	xxx_hidden_Editions     *Editions              `protobuf:"bytes,2,opt,name=editions,proto3"`
 	xxx_hidden_Attendees    uint32                 `protobuf:"varint,3,opt,name=attendees,proto3"`
 	xxx_hidden_ReplaceCodes []uint32               `protobuf:"varint,4,rep,packed,name=replace_codes,json=replaceCodes,proto3"`
+	xxx_hidden_Draw         Draw                   `protobuf:"varint,5,opt,name=draw,proto3,enum=pinfold.gateway.v1.Draw"`
 	unknownFields           protoimpl.UnknownFields
 	sizeCache               protoimpl.SizeCache
 }
@@ -1020,6 +1144,13 @@ func (x *SaveTradingRequest) GetReplaceCodes() []uint32 {
 	return nil
 }
 
+func (x *SaveTradingRequest) GetDraw() Draw {
+	if x != nil {
+		return x.xxx_hidden_Draw
+	}
+	return Draw_DRAW_UNSPECIFIED
+}
+
 func (x *SaveTradingRequest) SetVersion(v string) {
 	x.xxx_hidden_Version = v
 }
@@ -1034,6 +1165,10 @@ func (x *SaveTradingRequest) SetAttendees(v uint32) {
 
 func (x *SaveTradingRequest) SetReplaceCodes(v []uint32) {
 	x.xxx_hidden_ReplaceCodes = v
+}
+
+func (x *SaveTradingRequest) SetDraw(v Draw) {
+	x.xxx_hidden_Draw = v
 }
 
 func (x *SaveTradingRequest) HasEditions() bool {
@@ -1055,10 +1190,14 @@ type SaveTradingRequest_builder struct {
 	// All series and places. The gateway numbers a series or an edition whose number or id is 0, fills a series that has
 	// no editions with the twelve default ones, and completes designs. A place needs a name.
 	Editions *Editions
-	// The expected number of attendees, for the limits in a filled series.
+	// The expected number of attendees, for the limits in a filled series. With `DRAW_PACED`, it also replaces the saved
+	// number, unless it is 0.
 	Attendees uint32
 	// The places that get a new code. Their printed signs stop working.
 	ReplaceCodes []uint32
+	// How packs draw limited pins. If this is set, a new twin of a limited edition fails with `MALFORMED` and the metadata
+	// `field` (`twin`), `edition` and `other`.
+	Draw Draw
 }
 
 func (b0 SaveTradingRequest_builder) Build() *SaveTradingRequest {
@@ -1069,6 +1208,7 @@ func (b0 SaveTradingRequest_builder) Build() *SaveTradingRequest {
 	x.xxx_hidden_Editions = b.Editions
 	x.xxx_hidden_Attendees = b.Attendees
 	x.xxx_hidden_ReplaceCodes = b.ReplaceCodes
+	x.xxx_hidden_Draw = b.Draw
 	return m0
 }
 
@@ -1108,22 +1248,33 @@ const file_pinfold_gateway_v1_organiser_proto_rawDesc = "" +
 	"\x03was\x18\x03 \x01(\tR\x03was\"\x15\n" +
 	"\x13CorrectNameResponse\"1\n" +
 	"\x11GetTradingRequest\x12\x1c\n" +
-	"\tattendees\x18\x01 \x01(\rR\tattendees\"\xac\x01\n" +
+	"\tattendees\x18\x01 \x01(\rR\tattendees\"\xc4\x02\n" +
 	"\fTradingSetup\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\tR\aversion\x12\x18\n" +
 	"\aadopted\x18\x02 \x01(\bR\aadopted\x128\n" +
 	"\beditions\x18\x03 \x01(\v2\x1c.pinfold.gateway.v1.EditionsR\beditions\x12.\n" +
-	"\x05signs\x18\x04 \x03(\v2\x18.pinfold.gateway.v1.SignR\x05signs\"`\n" +
+	"\x05signs\x18\x04 \x03(\v2\x18.pinfold.gateway.v1.SignR\x05signs\x12\x1c\n" +
+	"\tattendees\x18\x05 \x01(\rR\tattendees\x12\x16\n" +
+	"\x06guests\x18\x06 \x01(\rR\x06guests\x12!\n" +
+	"\flimits_fixed\x18\a \x01(\bR\vlimitsFixed\x12!\n" +
+	"\fopen_joining\x18\b \x01(\bR\vopenJoining\x12\x1a\n" +
+	"\bfinished\x18\t \x01(\bR\bfinished\"`\n" +
 	"\x04Sign\x12\x18\n" +
 	"\aedition\x18\x01 \x01(\rR\aedition\x12\x12\n" +
 	"\x04code\x18\x02 \x01(\tR\x04code\x12\x12\n" +
 	"\x04link\x18\x03 \x01(\tR\x04link\x12\x16\n" +
-	"\x06visits\x18\x04 \x01(\rR\x06visits\"\xab\x01\n" +
+	"\x06visits\x18\x04 \x01(\rR\x06visits\"\xd9\x01\n" +
 	"\x12SaveTradingRequest\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\tR\aversion\x128\n" +
 	"\beditions\x18\x02 \x01(\v2\x1c.pinfold.gateway.v1.EditionsR\beditions\x12\x1c\n" +
 	"\tattendees\x18\x03 \x01(\rR\tattendees\x12#\n" +
-	"\rreplace_codes\x18\x04 \x03(\rR\freplaceCodes2\xe0\a\n" +
+	"\rreplace_codes\x18\x04 \x03(\rR\freplaceCodes\x12,\n" +
+	"\x04draw\x18\x05 \x01(\x0e2\x18.pinfold.gateway.v1.DrawR\x04draw*?\n" +
+	"\x04Draw\x12\x14\n" +
+	"\x10DRAW_UNSPECIFIED\x10\x00\x12\x11\n" +
+	"\rDRAW_WEIGHTED\x10\x01\x12\x0e\n" +
+	"\n" +
+	"DRAW_PACED\x10\x022\xe0\a\n" +
 	"\x10OrganiserService\x12w\n" +
 	"\x11ListAnnouncements\x12,.pinfold.gateway.v1.ListAnnouncementsRequest\x1a-.pinfold.gateway.v1.ListAnnouncementsResponse\"\x05\xa2\x94%\x01\n" +
 	"\x12t\n" +
@@ -1145,58 +1296,61 @@ const file_pinfold_gateway_v1_organiser_proto_rawDesc = "" +
 	"\vSaveTrading\x12&.pinfold.gateway.v1.SaveTradingRequest\x1a .pinfold.gateway.v1.TradingSetup\"\x05\xa2\x94%\x01\n" +
 	"B,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
 
+var file_pinfold_gateway_v1_organiser_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
 var file_pinfold_gateway_v1_organiser_proto_msgTypes = make([]protoimpl.MessageInfo, 11)
 var file_pinfold_gateway_v1_organiser_proto_goTypes = []any{
-	(*MailAnnouncementRequest)(nil),      // 0: pinfold.gateway.v1.MailAnnouncementRequest
-	(*UndoImportRequest)(nil),            // 1: pinfold.gateway.v1.UndoImportRequest
-	(*UndoImportResponse)(nil),           // 2: pinfold.gateway.v1.UndoImportResponse
-	(*DeleteGuestsRequest)(nil),          // 3: pinfold.gateway.v1.DeleteGuestsRequest
-	(*DeleteGuestsResponse)(nil),         // 4: pinfold.gateway.v1.DeleteGuestsResponse
-	(*CorrectNameRequest)(nil),           // 5: pinfold.gateway.v1.CorrectNameRequest
-	(*CorrectNameResponse)(nil),          // 6: pinfold.gateway.v1.CorrectNameResponse
-	(*GetTradingRequest)(nil),            // 7: pinfold.gateway.v1.GetTradingRequest
-	(*TradingSetup)(nil),                 // 8: pinfold.gateway.v1.TradingSetup
-	(*Sign)(nil),                         // 9: pinfold.gateway.v1.Sign
-	(*SaveTradingRequest)(nil),           // 10: pinfold.gateway.v1.SaveTradingRequest
-	(*GuestSelection)(nil),               // 11: pinfold.gateway.v1.GuestSelection
-	(*Editions)(nil),                     // 12: pinfold.gateway.v1.Editions
-	(*ListAnnouncementsRequest)(nil),     // 13: pinfold.gateway.v1.ListAnnouncementsRequest
-	(*PostAnnouncementRequest)(nil),      // 14: pinfold.gateway.v1.PostAnnouncementRequest
-	(*WithdrawAnnouncementRequest)(nil),  // 15: pinfold.gateway.v1.WithdrawAnnouncementRequest
-	(*ListAnnouncementsResponse)(nil),    // 16: pinfold.gateway.v1.ListAnnouncementsResponse
-	(*PostAnnouncementResponse)(nil),     // 17: pinfold.gateway.v1.PostAnnouncementResponse
-	(*WithdrawAnnouncementResponse)(nil), // 18: pinfold.gateway.v1.WithdrawAnnouncementResponse
-	(*MailingPlan)(nil),                  // 19: pinfold.gateway.v1.MailingPlan
+	(Draw)(0),                            // 0: pinfold.gateway.v1.Draw
+	(*MailAnnouncementRequest)(nil),      // 1: pinfold.gateway.v1.MailAnnouncementRequest
+	(*UndoImportRequest)(nil),            // 2: pinfold.gateway.v1.UndoImportRequest
+	(*UndoImportResponse)(nil),           // 3: pinfold.gateway.v1.UndoImportResponse
+	(*DeleteGuestsRequest)(nil),          // 4: pinfold.gateway.v1.DeleteGuestsRequest
+	(*DeleteGuestsResponse)(nil),         // 5: pinfold.gateway.v1.DeleteGuestsResponse
+	(*CorrectNameRequest)(nil),           // 6: pinfold.gateway.v1.CorrectNameRequest
+	(*CorrectNameResponse)(nil),          // 7: pinfold.gateway.v1.CorrectNameResponse
+	(*GetTradingRequest)(nil),            // 8: pinfold.gateway.v1.GetTradingRequest
+	(*TradingSetup)(nil),                 // 9: pinfold.gateway.v1.TradingSetup
+	(*Sign)(nil),                         // 10: pinfold.gateway.v1.Sign
+	(*SaveTradingRequest)(nil),           // 11: pinfold.gateway.v1.SaveTradingRequest
+	(*GuestSelection)(nil),               // 12: pinfold.gateway.v1.GuestSelection
+	(*Editions)(nil),                     // 13: pinfold.gateway.v1.Editions
+	(*ListAnnouncementsRequest)(nil),     // 14: pinfold.gateway.v1.ListAnnouncementsRequest
+	(*PostAnnouncementRequest)(nil),      // 15: pinfold.gateway.v1.PostAnnouncementRequest
+	(*WithdrawAnnouncementRequest)(nil),  // 16: pinfold.gateway.v1.WithdrawAnnouncementRequest
+	(*ListAnnouncementsResponse)(nil),    // 17: pinfold.gateway.v1.ListAnnouncementsResponse
+	(*PostAnnouncementResponse)(nil),     // 18: pinfold.gateway.v1.PostAnnouncementResponse
+	(*WithdrawAnnouncementResponse)(nil), // 19: pinfold.gateway.v1.WithdrawAnnouncementResponse
+	(*MailingPlan)(nil),                  // 20: pinfold.gateway.v1.MailingPlan
 }
 var file_pinfold_gateway_v1_organiser_proto_depIdxs = []int32{
-	11, // 0: pinfold.gateway.v1.MailAnnouncementRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
-	11, // 1: pinfold.gateway.v1.DeleteGuestsRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
-	12, // 2: pinfold.gateway.v1.TradingSetup.editions:type_name -> pinfold.gateway.v1.Editions
-	9,  // 3: pinfold.gateway.v1.TradingSetup.signs:type_name -> pinfold.gateway.v1.Sign
-	12, // 4: pinfold.gateway.v1.SaveTradingRequest.editions:type_name -> pinfold.gateway.v1.Editions
-	13, // 5: pinfold.gateway.v1.OrganiserService.ListAnnouncements:input_type -> pinfold.gateway.v1.ListAnnouncementsRequest
-	14, // 6: pinfold.gateway.v1.OrganiserService.PostAnnouncement:input_type -> pinfold.gateway.v1.PostAnnouncementRequest
-	15, // 7: pinfold.gateway.v1.OrganiserService.WithdrawAnnouncement:input_type -> pinfold.gateway.v1.WithdrawAnnouncementRequest
-	0,  // 8: pinfold.gateway.v1.OrganiserService.MailAnnouncement:input_type -> pinfold.gateway.v1.MailAnnouncementRequest
-	1,  // 9: pinfold.gateway.v1.OrganiserService.UndoImport:input_type -> pinfold.gateway.v1.UndoImportRequest
-	3,  // 10: pinfold.gateway.v1.OrganiserService.DeleteGuests:input_type -> pinfold.gateway.v1.DeleteGuestsRequest
-	5,  // 11: pinfold.gateway.v1.OrganiserService.CorrectName:input_type -> pinfold.gateway.v1.CorrectNameRequest
-	7,  // 12: pinfold.gateway.v1.OrganiserService.GetTrading:input_type -> pinfold.gateway.v1.GetTradingRequest
-	10, // 13: pinfold.gateway.v1.OrganiserService.SaveTrading:input_type -> pinfold.gateway.v1.SaveTradingRequest
-	16, // 14: pinfold.gateway.v1.OrganiserService.ListAnnouncements:output_type -> pinfold.gateway.v1.ListAnnouncementsResponse
-	17, // 15: pinfold.gateway.v1.OrganiserService.PostAnnouncement:output_type -> pinfold.gateway.v1.PostAnnouncementResponse
-	18, // 16: pinfold.gateway.v1.OrganiserService.WithdrawAnnouncement:output_type -> pinfold.gateway.v1.WithdrawAnnouncementResponse
-	19, // 17: pinfold.gateway.v1.OrganiserService.MailAnnouncement:output_type -> pinfold.gateway.v1.MailingPlan
-	2,  // 18: pinfold.gateway.v1.OrganiserService.UndoImport:output_type -> pinfold.gateway.v1.UndoImportResponse
-	4,  // 19: pinfold.gateway.v1.OrganiserService.DeleteGuests:output_type -> pinfold.gateway.v1.DeleteGuestsResponse
-	6,  // 20: pinfold.gateway.v1.OrganiserService.CorrectName:output_type -> pinfold.gateway.v1.CorrectNameResponse
-	8,  // 21: pinfold.gateway.v1.OrganiserService.GetTrading:output_type -> pinfold.gateway.v1.TradingSetup
-	8,  // 22: pinfold.gateway.v1.OrganiserService.SaveTrading:output_type -> pinfold.gateway.v1.TradingSetup
-	14, // [14:23] is the sub-list for method output_type
-	5,  // [5:14] is the sub-list for method input_type
-	5,  // [5:5] is the sub-list for extension type_name
-	5,  // [5:5] is the sub-list for extension extendee
-	0,  // [0:5] is the sub-list for field type_name
+	12, // 0: pinfold.gateway.v1.MailAnnouncementRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
+	12, // 1: pinfold.gateway.v1.DeleteGuestsRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
+	13, // 2: pinfold.gateway.v1.TradingSetup.editions:type_name -> pinfold.gateway.v1.Editions
+	10, // 3: pinfold.gateway.v1.TradingSetup.signs:type_name -> pinfold.gateway.v1.Sign
+	13, // 4: pinfold.gateway.v1.SaveTradingRequest.editions:type_name -> pinfold.gateway.v1.Editions
+	0,  // 5: pinfold.gateway.v1.SaveTradingRequest.draw:type_name -> pinfold.gateway.v1.Draw
+	14, // 6: pinfold.gateway.v1.OrganiserService.ListAnnouncements:input_type -> pinfold.gateway.v1.ListAnnouncementsRequest
+	15, // 7: pinfold.gateway.v1.OrganiserService.PostAnnouncement:input_type -> pinfold.gateway.v1.PostAnnouncementRequest
+	16, // 8: pinfold.gateway.v1.OrganiserService.WithdrawAnnouncement:input_type -> pinfold.gateway.v1.WithdrawAnnouncementRequest
+	1,  // 9: pinfold.gateway.v1.OrganiserService.MailAnnouncement:input_type -> pinfold.gateway.v1.MailAnnouncementRequest
+	2,  // 10: pinfold.gateway.v1.OrganiserService.UndoImport:input_type -> pinfold.gateway.v1.UndoImportRequest
+	4,  // 11: pinfold.gateway.v1.OrganiserService.DeleteGuests:input_type -> pinfold.gateway.v1.DeleteGuestsRequest
+	6,  // 12: pinfold.gateway.v1.OrganiserService.CorrectName:input_type -> pinfold.gateway.v1.CorrectNameRequest
+	8,  // 13: pinfold.gateway.v1.OrganiserService.GetTrading:input_type -> pinfold.gateway.v1.GetTradingRequest
+	11, // 14: pinfold.gateway.v1.OrganiserService.SaveTrading:input_type -> pinfold.gateway.v1.SaveTradingRequest
+	17, // 15: pinfold.gateway.v1.OrganiserService.ListAnnouncements:output_type -> pinfold.gateway.v1.ListAnnouncementsResponse
+	18, // 16: pinfold.gateway.v1.OrganiserService.PostAnnouncement:output_type -> pinfold.gateway.v1.PostAnnouncementResponse
+	19, // 17: pinfold.gateway.v1.OrganiserService.WithdrawAnnouncement:output_type -> pinfold.gateway.v1.WithdrawAnnouncementResponse
+	20, // 18: pinfold.gateway.v1.OrganiserService.MailAnnouncement:output_type -> pinfold.gateway.v1.MailingPlan
+	3,  // 19: pinfold.gateway.v1.OrganiserService.UndoImport:output_type -> pinfold.gateway.v1.UndoImportResponse
+	5,  // 20: pinfold.gateway.v1.OrganiserService.DeleteGuests:output_type -> pinfold.gateway.v1.DeleteGuestsResponse
+	7,  // 21: pinfold.gateway.v1.OrganiserService.CorrectName:output_type -> pinfold.gateway.v1.CorrectNameResponse
+	9,  // 22: pinfold.gateway.v1.OrganiserService.GetTrading:output_type -> pinfold.gateway.v1.TradingSetup
+	9,  // 23: pinfold.gateway.v1.OrganiserService.SaveTrading:output_type -> pinfold.gateway.v1.TradingSetup
+	15, // [15:24] is the sub-list for method output_type
+	6,  // [6:15] is the sub-list for method input_type
+	6,  // [6:6] is the sub-list for extension type_name
+	6,  // [6:6] is the sub-list for extension extendee
+	0,  // [0:6] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_organiser_proto_init() }
@@ -1213,13 +1367,14 @@ func file_pinfold_gateway_v1_organiser_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_gateway_v1_organiser_proto_rawDesc), len(file_pinfold_gateway_v1_organiser_proto_rawDesc)),
-			NumEnums:      0,
+			NumEnums:      1,
 			NumMessages:   11,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
 		GoTypes:           file_pinfold_gateway_v1_organiser_proto_goTypes,
 		DependencyIndexes: file_pinfold_gateway_v1_organiser_proto_depIdxs,
+		EnumInfos:         file_pinfold_gateway_v1_organiser_proto_enumTypes,
 		MessageInfos:      file_pinfold_gateway_v1_organiser_proto_msgTypes,
 	}.Build()
 	File_pinfold_gateway_v1_organiser_proto = out.File

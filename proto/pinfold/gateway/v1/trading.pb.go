@@ -33,6 +33,7 @@ type Editions struct {
 	xxx_hidden_PacksPerDay  uint32                 `protobuf:"varint,4,opt,name=packs_per_day,json=packsPerDay,proto3"`
 	xxx_hidden_Series       *[]*Series             `protobuf:"bytes,5,rep,name=series,proto3"`
 	xxx_hidden_Places       *[]*Edition            `protobuf:"bytes,6,rep,name=places,proto3"`
+	xxx_hidden_Paced        bool                   `protobuf:"varint,7,opt,name=paced,proto3"`
 	unknownFields           protoimpl.UnknownFields
 	sizeCache               protoimpl.SizeCache
 }
@@ -108,6 +109,13 @@ func (x *Editions) GetPlaces() []*Edition {
 	return nil
 }
 
+func (x *Editions) GetPaced() bool {
+	if x != nil {
+		return x.xxx_hidden_Paced
+	}
+	return false
+}
+
 func (x *Editions) SetOn(v bool) {
 	x.xxx_hidden_On = v
 }
@@ -132,6 +140,10 @@ func (x *Editions) SetPlaces(v []*Edition) {
 	x.xxx_hidden_Places = &v
 }
 
+func (x *Editions) SetPaced(v bool) {
+	x.xxx_hidden_Paced = v
+}
+
 type Editions_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -147,6 +159,9 @@ type Editions_builder struct {
 	Series []*Series
 	// The place pins, which come from signs.
 	Places []*Edition
+	// Whether the limited pins in packs are released day by day, instead of being drawn by weight. `SaveTrading` ignores
+	// this field.
+	Paced bool
 }
 
 func (b0 Editions_builder) Build() *Editions {
@@ -159,6 +174,7 @@ func (b0 Editions_builder) Build() *Editions {
 	x.xxx_hidden_PacksPerDay = b.PacksPerDay
 	x.xxx_hidden_Series = &b.Series
 	x.xxx_hidden_Places = &b.Places
+	x.xxx_hidden_Paced = b.Paced
 	return m0
 }
 
@@ -285,17 +301,18 @@ func (b0 Series_builder) Build() *Series {
 
 // Edition is one design of trading pin.
 type Edition struct {
-	state               protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Id       uint32                 `protobuf:"varint,1,opt,name=id,proto3"`
-	xxx_hidden_Name     string                 `protobuf:"bytes,2,opt,name=name,proto3"`
-	xxx_hidden_Design   *v1.Design             `protobuf:"bytes,3,opt,name=design,proto3"`
-	xxx_hidden_Limit    uint32                 `protobuf:"varint,4,opt,name=limit,proto3"`
-	xxx_hidden_Weight   uint32                 `protobuf:"varint,5,opt,name=weight,proto3"`
-	xxx_hidden_FirstDay string                 `protobuf:"bytes,6,opt,name=first_day,json=firstDay,proto3"`
-	xxx_hidden_LastDay  string                 `protobuf:"bytes,7,opt,name=last_day,json=lastDay,proto3"`
-	xxx_hidden_Issued   uint32                 `protobuf:"varint,8,opt,name=issued,proto3"`
-	unknownFields       protoimpl.UnknownFields
-	sizeCache           protoimpl.SizeCache
+	state                protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Id        uint32                 `protobuf:"varint,1,opt,name=id,proto3"`
+	xxx_hidden_Name      string                 `protobuf:"bytes,2,opt,name=name,proto3"`
+	xxx_hidden_Design    *v1.Design             `protobuf:"bytes,3,opt,name=design,proto3"`
+	xxx_hidden_Limit     uint32                 `protobuf:"varint,4,opt,name=limit,proto3"`
+	xxx_hidden_Weight    uint32                 `protobuf:"varint,5,opt,name=weight,proto3"`
+	xxx_hidden_FirstDay  string                 `protobuf:"bytes,6,opt,name=first_day,json=firstDay,proto3"`
+	xxx_hidden_LastDay   string                 `protobuf:"bytes,7,opt,name=last_day,json=lastDay,proto3"`
+	xxx_hidden_Issued    uint32                 `protobuf:"varint,8,opt,name=issued,proto3"`
+	xxx_hidden_Certified bool                   `protobuf:"varint,9,opt,name=certified,proto3"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
 }
 
 func (x *Edition) Reset() {
@@ -379,6 +396,13 @@ func (x *Edition) GetIssued() uint32 {
 	return 0
 }
 
+func (x *Edition) GetCertified() bool {
+	if x != nil {
+		return x.xxx_hidden_Certified
+	}
+	return false
+}
+
 func (x *Edition) SetId(v uint32) {
 	x.xxx_hidden_Id = v
 }
@@ -411,6 +435,10 @@ func (x *Edition) SetIssued(v uint32) {
 	x.xxx_hidden_Issued = v
 }
 
+func (x *Edition) SetCertified(v bool) {
+	x.xxx_hidden_Certified = v
+}
+
 func (x *Edition) HasDesign() bool {
 	if x == nil {
 		return false
@@ -433,7 +461,8 @@ type Edition_builder struct {
 	Design *v1.Design
 	// The number of copies, or 0 for an open edition.
 	Limit uint32
-	// The relative chance of being drawn for a pack, at most 1,000. It is 0 for a place pin.
+	// The relative chance of being drawn for a pack, at most 1,000. It is 0 for a place pin, and for a pin that was
+	// withdrawn from packs. For a paced limited pin, all other values mean the same.
 	Weight uint32
 	// The first local day of a place pin, or empty.
 	FirstDay string
@@ -441,6 +470,8 @@ type Edition_builder struct {
 	LastDay string
 	// The number of copies that exist or have existed. The update stream leaves it out.
 	Issued uint32
+	// Whether the log records this limited edition's appearance, so that its owners can get certificates.
+	Certified bool
 }
 
 func (b0 Edition_builder) Build() *Edition {
@@ -455,6 +486,7 @@ func (b0 Edition_builder) Build() *Edition {
 	x.xxx_hidden_FirstDay = b.FirstDay
 	x.xxx_hidden_LastDay = b.LastDay
 	x.xxx_hidden_Issued = b.Issued
+	x.xxx_hidden_Certified = b.Certified
 	return m0
 }
 
@@ -636,6 +668,7 @@ type ListSparesResponse struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Friends *[]*v11.Spares         `protobuf:"bytes,1,rep,name=friends,proto3"`
 	xxx_hidden_Issued  map[uint32]uint32      `protobuf:"bytes,2,rep,name=issued,proto3" protobuf_key:"varint,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	xxx_hidden_Pool    map[uint32]uint32      `protobuf:"bytes,3,rep,name=pool,proto3" protobuf_key:"varint,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
 }
@@ -681,12 +714,23 @@ func (x *ListSparesResponse) GetIssued() map[uint32]uint32 {
 	return nil
 }
 
+func (x *ListSparesResponse) GetPool() map[uint32]uint32 {
+	if x != nil {
+		return x.xxx_hidden_Pool
+	}
+	return nil
+}
+
 func (x *ListSparesResponse) SetFriends(v []*v11.Spares) {
 	x.xxx_hidden_Friends = &v
 }
 
 func (x *ListSparesResponse) SetIssued(v map[uint32]uint32) {
 	x.xxx_hidden_Issued = v
+}
+
+func (x *ListSparesResponse) SetPool(v map[uint32]uint32) {
+	x.xxx_hidden_Pool = v
 }
 
 type ListSparesResponse_builder struct {
@@ -698,6 +742,9 @@ type ListSparesResponse_builder struct {
 	// The number of issued copies, by limited edition, so that an album needs no other call. It is empty if the request
 	// names a friend.
 	Issued map[uint32]uint32
+	// The number of limited copies that packs can still hold today, by edition. It is empty unless they are paced and the
+	// event has opened, or if the request names a friend.
+	Pool map[uint32]uint32
 }
 
 func (b0 ListSparesResponse_builder) Build() *ListSparesResponse {
@@ -706,6 +753,7 @@ func (b0 ListSparesResponse_builder) Build() *ListSparesResponse {
 	_, _ = b, x
 	x.xxx_hidden_Friends = &b.Friends
 	x.xxx_hidden_Issued = b.Issued
+	x.xxx_hidden_Pool = b.Pool
 	return m0
 }
 
@@ -1166,20 +1214,21 @@ var File_pinfold_gateway_v1_trading_proto protoreflect.FileDescriptor
 
 const file_pinfold_gateway_v1_trading_proto_rawDesc = "" +
 	"\n" +
-	" pinfold/gateway/v1/trading.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a\x1cpinfold/card/v1/design.proto\x1a\x1cpinfold/log/v1/trading.proto\x1a\"pinfold/rewards/v1/ownership.proto\"\xe9\x01\n" +
+	" pinfold/gateway/v1/trading.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a\x1cpinfold/card/v1/design.proto\x1a\x1cpinfold/log/v1/trading.proto\x1a\"pinfold/rewards/v1/ownership.proto\"\xff\x01\n" +
 	"\bEditions\x12\x0e\n" +
 	"\x02on\x18\x01 \x01(\bR\x02on\x12\x1b\n" +
 	"\tpack_size\x18\x02 \x01(\rR\bpackSize\x12#\n" +
 	"\rwaiting_packs\x18\x03 \x01(\rR\fwaitingPacks\x12\"\n" +
 	"\rpacks_per_day\x18\x04 \x01(\rR\vpacksPerDay\x122\n" +
 	"\x06series\x18\x05 \x03(\v2\x1a.pinfold.gateway.v1.SeriesR\x06series\x123\n" +
-	"\x06places\x18\x06 \x03(\v2\x1b.pinfold.gateway.v1.EditionR\x06places\"\xa5\x01\n" +
+	"\x06places\x18\x06 \x03(\v2\x1b.pinfold.gateway.v1.EditionR\x06places\x12\x14\n" +
+	"\x05paced\x18\a \x01(\bR\x05paced\"\xa5\x01\n" +
 	"\x06Series\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x1b\n" +
 	"\tfirst_day\x18\x03 \x01(\tR\bfirstDay\x12\x19\n" +
 	"\blast_day\x18\x04 \x01(\tR\alastDay\x127\n" +
-	"\beditions\x18\x05 \x03(\v2\x1b.pinfold.gateway.v1.EditionR\beditions\"\xdc\x01\n" +
+	"\beditions\x18\x05 \x03(\v2\x1b.pinfold.gateway.v1.EditionR\beditions\"\xfa\x01\n" +
 	"\aEdition\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\rR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12/\n" +
@@ -1188,17 +1237,22 @@ const file_pinfold_gateway_v1_trading_proto_rawDesc = "" +
 	"\x06weight\x18\x05 \x01(\rR\x06weight\x12\x1b\n" +
 	"\tfirst_day\x18\x06 \x01(\tR\bfirstDay\x12\x19\n" +
 	"\blast_day\x18\a \x01(\tR\alastDay\x12\x16\n" +
-	"\x06issued\x18\b \x01(\rR\x06issued\"\x15\n" +
+	"\x06issued\x18\b \x01(\rR\x06issued\x12\x1c\n" +
+	"\tcertified\x18\t \x01(\bR\tcertified\"\x15\n" +
 	"\x13ListEditionsRequest\"-\n" +
 	"\x12GetHoldingsRequest\x12\x17\n" +
 	"\amin_seq\x18\x01 \x01(\x04R\x06minSeq\"D\n" +
 	"\x11ListSparesRequest\x12\x16\n" +
 	"\x06friend\x18\x01 \x01(\tR\x06friend\x12\x17\n" +
-	"\amin_seq\x18\x02 \x01(\x04R\x06minSeq\"\xd1\x01\n" +
+	"\amin_seq\x18\x02 \x01(\x04R\x06minSeq\"\xd0\x02\n" +
 	"\x12ListSparesResponse\x124\n" +
 	"\afriends\x18\x01 \x03(\v2\x1a.pinfold.rewards.v1.SparesR\afriends\x12J\n" +
-	"\x06issued\x18\x02 \x03(\v22.pinfold.gateway.v1.ListSparesResponse.IssuedEntryR\x06issued\x1a9\n" +
+	"\x06issued\x18\x02 \x03(\v22.pinfold.gateway.v1.ListSparesResponse.IssuedEntryR\x06issued\x12D\n" +
+	"\x04pool\x18\x03 \x03(\v20.pinfold.gateway.v1.ListSparesResponse.PoolEntryR\x04pool\x1a9\n" +
 	"\vIssuedEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\rR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\x1a7\n" +
+	"\tPoolEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\rR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"%\n" +
 	"\x0fOpenPackRequest\x12\x12\n" +
@@ -1231,7 +1285,7 @@ const file_pinfold_gateway_v1_trading_proto_rawDesc = "" +
 	"\tMakeOffer\x12$.pinfold.gateway.v1.MakeOfferRequest\x1a\x1e.pinfold.rewards.v1.TradeOffer\"\x05\xa2\x94%\x01\x02\x12\\\n" +
 	"\vAnswerOffer\x12&.pinfold.gateway.v1.AnswerOfferRequest\x1a\x1e.pinfold.rewards.v1.TradeOffer\"\x05\xa2\x94%\x01\x02B,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
 
-var file_pinfold_gateway_v1_trading_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
+var file_pinfold_gateway_v1_trading_proto_msgTypes = make([]protoimpl.MessageInfo, 15)
 var file_pinfold_gateway_v1_trading_proto_goTypes = []any{
 	(*Editions)(nil),            // 0: pinfold.gateway.v1.Editions
 	(*Series)(nil),              // 1: pinfold.gateway.v1.Series
@@ -1247,40 +1301,42 @@ var file_pinfold_gateway_v1_trading_proto_goTypes = []any{
 	(*MakeOfferRequest)(nil),    // 11: pinfold.gateway.v1.MakeOfferRequest
 	(*AnswerOfferRequest)(nil),  // 12: pinfold.gateway.v1.AnswerOfferRequest
 	nil,                         // 13: pinfold.gateway.v1.ListSparesResponse.IssuedEntry
-	(*v1.Design)(nil),           // 14: pinfold.card.v1.Design
-	(*v11.Spares)(nil),          // 15: pinfold.rewards.v1.Spares
-	(*v12.Copy)(nil),            // 16: pinfold.log.v1.Copy
-	(*v11.Holdings)(nil),        // 17: pinfold.rewards.v1.Holdings
-	(*v11.TradeOffer)(nil),      // 18: pinfold.rewards.v1.TradeOffer
+	nil,                         // 14: pinfold.gateway.v1.ListSparesResponse.PoolEntry
+	(*v1.Design)(nil),           // 15: pinfold.card.v1.Design
+	(*v11.Spares)(nil),          // 16: pinfold.rewards.v1.Spares
+	(*v12.Copy)(nil),            // 17: pinfold.log.v1.Copy
+	(*v11.Holdings)(nil),        // 18: pinfold.rewards.v1.Holdings
+	(*v11.TradeOffer)(nil),      // 19: pinfold.rewards.v1.TradeOffer
 }
 var file_pinfold_gateway_v1_trading_proto_depIdxs = []int32{
 	1,  // 0: pinfold.gateway.v1.Editions.series:type_name -> pinfold.gateway.v1.Series
 	2,  // 1: pinfold.gateway.v1.Editions.places:type_name -> pinfold.gateway.v1.Edition
 	2,  // 2: pinfold.gateway.v1.Series.editions:type_name -> pinfold.gateway.v1.Edition
-	14, // 3: pinfold.gateway.v1.Edition.design:type_name -> pinfold.card.v1.Design
-	15, // 4: pinfold.gateway.v1.ListSparesResponse.friends:type_name -> pinfold.rewards.v1.Spares
+	15, // 3: pinfold.gateway.v1.Edition.design:type_name -> pinfold.card.v1.Design
+	16, // 4: pinfold.gateway.v1.ListSparesResponse.friends:type_name -> pinfold.rewards.v1.Spares
 	13, // 5: pinfold.gateway.v1.ListSparesResponse.issued:type_name -> pinfold.gateway.v1.ListSparesResponse.IssuedEntry
-	16, // 6: pinfold.gateway.v1.OpenPackResponse.copies:type_name -> pinfold.log.v1.Copy
-	16, // 7: pinfold.gateway.v1.MakeOfferRequest.copy:type_name -> pinfold.log.v1.Copy
-	3,  // 8: pinfold.gateway.v1.TradingService.ListEditions:input_type -> pinfold.gateway.v1.ListEditionsRequest
-	4,  // 9: pinfold.gateway.v1.TradingService.GetHoldings:input_type -> pinfold.gateway.v1.GetHoldingsRequest
-	5,  // 10: pinfold.gateway.v1.TradingService.ListSpares:input_type -> pinfold.gateway.v1.ListSparesRequest
-	7,  // 11: pinfold.gateway.v1.TradingService.OpenPack:input_type -> pinfold.gateway.v1.OpenPackRequest
-	9,  // 12: pinfold.gateway.v1.TradingService.VisitPlace:input_type -> pinfold.gateway.v1.VisitPlaceRequest
-	11, // 13: pinfold.gateway.v1.TradingService.MakeOffer:input_type -> pinfold.gateway.v1.MakeOfferRequest
-	12, // 14: pinfold.gateway.v1.TradingService.AnswerOffer:input_type -> pinfold.gateway.v1.AnswerOfferRequest
-	0,  // 15: pinfold.gateway.v1.TradingService.ListEditions:output_type -> pinfold.gateway.v1.Editions
-	17, // 16: pinfold.gateway.v1.TradingService.GetHoldings:output_type -> pinfold.rewards.v1.Holdings
-	6,  // 17: pinfold.gateway.v1.TradingService.ListSpares:output_type -> pinfold.gateway.v1.ListSparesResponse
-	8,  // 18: pinfold.gateway.v1.TradingService.OpenPack:output_type -> pinfold.gateway.v1.OpenPackResponse
-	10, // 19: pinfold.gateway.v1.TradingService.VisitPlace:output_type -> pinfold.gateway.v1.VisitPlaceResponse
-	18, // 20: pinfold.gateway.v1.TradingService.MakeOffer:output_type -> pinfold.rewards.v1.TradeOffer
-	18, // 21: pinfold.gateway.v1.TradingService.AnswerOffer:output_type -> pinfold.rewards.v1.TradeOffer
-	15, // [15:22] is the sub-list for method output_type
-	8,  // [8:15] is the sub-list for method input_type
-	8,  // [8:8] is the sub-list for extension type_name
-	8,  // [8:8] is the sub-list for extension extendee
-	0,  // [0:8] is the sub-list for field type_name
+	14, // 6: pinfold.gateway.v1.ListSparesResponse.pool:type_name -> pinfold.gateway.v1.ListSparesResponse.PoolEntry
+	17, // 7: pinfold.gateway.v1.OpenPackResponse.copies:type_name -> pinfold.log.v1.Copy
+	17, // 8: pinfold.gateway.v1.MakeOfferRequest.copy:type_name -> pinfold.log.v1.Copy
+	3,  // 9: pinfold.gateway.v1.TradingService.ListEditions:input_type -> pinfold.gateway.v1.ListEditionsRequest
+	4,  // 10: pinfold.gateway.v1.TradingService.GetHoldings:input_type -> pinfold.gateway.v1.GetHoldingsRequest
+	5,  // 11: pinfold.gateway.v1.TradingService.ListSpares:input_type -> pinfold.gateway.v1.ListSparesRequest
+	7,  // 12: pinfold.gateway.v1.TradingService.OpenPack:input_type -> pinfold.gateway.v1.OpenPackRequest
+	9,  // 13: pinfold.gateway.v1.TradingService.VisitPlace:input_type -> pinfold.gateway.v1.VisitPlaceRequest
+	11, // 14: pinfold.gateway.v1.TradingService.MakeOffer:input_type -> pinfold.gateway.v1.MakeOfferRequest
+	12, // 15: pinfold.gateway.v1.TradingService.AnswerOffer:input_type -> pinfold.gateway.v1.AnswerOfferRequest
+	0,  // 16: pinfold.gateway.v1.TradingService.ListEditions:output_type -> pinfold.gateway.v1.Editions
+	18, // 17: pinfold.gateway.v1.TradingService.GetHoldings:output_type -> pinfold.rewards.v1.Holdings
+	6,  // 18: pinfold.gateway.v1.TradingService.ListSpares:output_type -> pinfold.gateway.v1.ListSparesResponse
+	8,  // 19: pinfold.gateway.v1.TradingService.OpenPack:output_type -> pinfold.gateway.v1.OpenPackResponse
+	10, // 20: pinfold.gateway.v1.TradingService.VisitPlace:output_type -> pinfold.gateway.v1.VisitPlaceResponse
+	19, // 21: pinfold.gateway.v1.TradingService.MakeOffer:output_type -> pinfold.rewards.v1.TradeOffer
+	19, // 22: pinfold.gateway.v1.TradingService.AnswerOffer:output_type -> pinfold.rewards.v1.TradeOffer
+	16, // [16:23] is the sub-list for method output_type
+	9,  // [9:16] is the sub-list for method input_type
+	9,  // [9:9] is the sub-list for extension type_name
+	9,  // [9:9] is the sub-list for extension extendee
+	0,  // [0:9] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_trading_proto_init() }
@@ -1294,7 +1350,7 @@ func file_pinfold_gateway_v1_trading_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_gateway_v1_trading_proto_rawDesc), len(file_pinfold_gateway_v1_trading_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   14,
+			NumMessages:   15,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -50,6 +50,7 @@ type TradingServiceClient interface {
 	// OpenPack opens a pack. Repeating the call returns the same pins, until the caller opens another pack.
 	OpenPack(ctx context.Context, in *OpenPackRequest, opts ...grpc.CallOption) (*OpenPackResponse, error)
 	// VisitPlace gives the caller a place's pin, once. An unknown or replaced code has the refusal `UNKNOWN_EDITION`.
+	// Before a paced event opens, the refusal is `WRONG_DAY` with the metadata `early`, and the visit does not count.
 	VisitPlace(ctx context.Context, in *VisitPlaceRequest, opts ...grpc.CallOption) (*VisitPlaceResponse, error)
 	// MakeOffer offers one of the caller's copies to a friend. The copy can be in several offers, and the first accepted
 	// one ends the others.
@@ -158,6 +159,7 @@ type TradingServiceServer interface {
 	// OpenPack opens a pack. Repeating the call returns the same pins, until the caller opens another pack.
 	OpenPack(context.Context, *OpenPackRequest) (*OpenPackResponse, error)
 	// VisitPlace gives the caller a place's pin, once. An unknown or replaced code has the refusal `UNKNOWN_EDITION`.
+	// Before a paced event opens, the refusal is `WRONG_DAY` with the metadata `early`, and the visit does not count.
 	VisitPlace(context.Context, *VisitPlaceRequest) (*VisitPlaceResponse, error)
 	// MakeOffer offers one of the caller's copies to a friend. The copy can be in several offers, and the first accepted
 	// one ends the others.

@@ -750,6 +750,15 @@ func (x *Fact) GetTradeRefused() *TradeRefused {
 	return nil
 }
 
+func (x *Fact) GetCopyReceived() *CopyReceived {
+	if x != nil {
+		if x, ok := x.xxx_hidden_Fact.(*fact_CopyReceived); ok {
+			return x.CopyReceived
+		}
+	}
+	return nil
+}
+
 func (x *Fact) GetStepGoalReached() *StepGoalReached {
 	if x != nil {
 		if x, ok := x.xxx_hidden_Fact.(*fact_StepGoalReached); ok {
@@ -1011,6 +1020,14 @@ func (x *Fact) SetTradeRefused(v *TradeRefused) {
 	x.xxx_hidden_Fact = &fact_TradeRefused{v}
 }
 
+func (x *Fact) SetCopyReceived(v *CopyReceived) {
+	if v == nil {
+		x.xxx_hidden_Fact = nil
+		return
+	}
+	x.xxx_hidden_Fact = &fact_CopyReceived{v}
+}
+
 func (x *Fact) SetStepGoalReached(v *StepGoalReached) {
 	if v == nil {
 		x.xxx_hidden_Fact = nil
@@ -1266,6 +1283,14 @@ func (x *Fact) HasTradeRefused() bool {
 	return ok
 }
 
+func (x *Fact) HasCopyReceived() bool {
+	if x == nil {
+		return false
+	}
+	_, ok := x.xxx_hidden_Fact.(*fact_CopyReceived)
+	return ok
+}
+
 func (x *Fact) HasStepGoalReached() bool {
 	if x == nil {
 		return false
@@ -1458,6 +1483,12 @@ func (x *Fact) ClearTradeRefused() {
 	}
 }
 
+func (x *Fact) ClearCopyReceived() {
+	if _, ok := x.xxx_hidden_Fact.(*fact_CopyReceived); ok {
+		x.xxx_hidden_Fact = nil
+	}
+}
+
 func (x *Fact) ClearStepGoalReached() {
 	if _, ok := x.xxx_hidden_Fact.(*fact_StepGoalReached); ok {
 		x.xxx_hidden_Fact = nil
@@ -1495,6 +1526,7 @@ const Fact_CopyIssued_case case_Fact_Fact = 72
 const Fact_CopiesTraded_case case_Fact_Fact = 73
 const Fact_OfferEnded_case case_Fact_Fact = 74
 const Fact_TradeRefused_case case_Fact_Fact = 75
+const Fact_CopyReceived_case case_Fact_Fact = 76
 const Fact_StepGoalReached_case case_Fact_Fact = 80
 
 func (x *Fact) WhichFact() case_Fact_Fact {
@@ -1562,6 +1594,8 @@ func (x *Fact) WhichFact() case_Fact_Fact {
 		return Fact_OfferEnded_case
 	case *fact_TradeRefused:
 		return Fact_TradeRefused_case
+	case *fact_CopyReceived:
+		return Fact_CopyReceived_case
 	case *fact_StepGoalReached:
 		return Fact_StepGoalReached_case
 	default:
@@ -1642,6 +1676,8 @@ type Fact_builder struct {
 	OfferEnded *OfferEnded
 	// The rewards service refused a trading command. This fact belongs to the `award` family.
 	TradeRefused *TradeRefused
+	// A limited trading pin has a new owner. This fact belongs to the `award` family.
+	CopyReceived *CopyReceived
 	// A wearer reached the daily step goal. This fact belongs to the `goal` family.
 	StepGoalReached *StepGoalReached
 	// -- end of xxx_hidden_Fact
@@ -1743,6 +1779,9 @@ func (b0 Fact_builder) Build() *Fact {
 	}
 	if b.TradeRefused != nil {
 		x.xxx_hidden_Fact = &fact_TradeRefused{b.TradeRefused}
+	}
+	if b.CopyReceived != nil {
+		x.xxx_hidden_Fact = &fact_CopyReceived{b.CopyReceived}
 	}
 	if b.StepGoalReached != nil {
 		x.xxx_hidden_Fact = &fact_StepGoalReached{b.StepGoalReached}
@@ -1914,6 +1953,11 @@ type fact_TradeRefused struct {
 	TradeRefused *TradeRefused `protobuf:"bytes,75,opt,name=trade_refused,json=tradeRefused,proto3,oneof"`
 }
 
+type fact_CopyReceived struct {
+	// A limited trading pin has a new owner. This fact belongs to the `award` family.
+	CopyReceived *CopyReceived `protobuf:"bytes,76,opt,name=copy_received,json=copyReceived,proto3,oneof"`
+}
+
 type fact_StepGoalReached struct {
 	// A wearer reached the daily step goal. This fact belongs to the `goal` family.
 	StepGoalReached *StepGoalReached `protobuf:"bytes,80,opt,name=step_goal_reached,json=stepGoalReached,proto3,oneof"`
@@ -1978,6 +2022,8 @@ func (*fact_CopiesTraded) isFact_Fact() {}
 func (*fact_OfferEnded) isFact_Fact() {}
 
 func (*fact_TradeRefused) isFact_Fact() {}
+
+func (*fact_CopyReceived) isFact_Fact() {}
 
 func (*fact_StepGoalReached) isFact_Fact() {}
 
@@ -4791,7 +4837,7 @@ const file_pinfold_log_v1_log_proto_rawDesc = "" +
 	"\x18pinfold/log/v1/log.proto\x12\x0epinfold.log.v1\x1a\x1cpinfold/log/v1/trading.proto\"4\n" +
 	"\x04Pack\x12\x14\n" +
 	"\x05facts\x18\x01 \x03(\fR\x05facts\x12\x16\n" +
-	"\x06traces\x18\x02 \x03(\tR\x06traces\"\xb1\x11\n" +
+	"\x06traces\x18\x02 \x03(\tR\x06traces\"\xf6\x11\n" +
 	"\x04Fact\x12\x14\n" +
 	"\x05cause\x18\x01 \x01(\x04R\x05cause\x12\x14\n" +
 	"\x05index\x18\x02 \x01(\rR\x05index\x12\x14\n" +
@@ -4834,7 +4880,8 @@ const file_pinfold_log_v1_log_proto_rawDesc = "" +
 	"\rcopies_traded\x18I \x01(\v2\x1c.pinfold.log.v1.CopiesTradedH\x00R\fcopiesTraded\x12=\n" +
 	"\voffer_ended\x18J \x01(\v2\x1a.pinfold.log.v1.OfferEndedH\x00R\n" +
 	"offerEnded\x12C\n" +
-	"\rtrade_refused\x18K \x01(\v2\x1c.pinfold.log.v1.TradeRefusedH\x00R\ftradeRefused\x12M\n" +
+	"\rtrade_refused\x18K \x01(\v2\x1c.pinfold.log.v1.TradeRefusedH\x00R\ftradeRefused\x12C\n" +
+	"\rcopy_received\x18L \x01(\v2\x1c.pinfold.log.v1.CopyReceivedH\x00R\fcopyReceived\x12M\n" +
 	"\x11step_goal_reached\x18P \x01(\v2\x1f.pinfold.log.v1.StepGoalReachedH\x00R\x0fstepGoalReachedB\x06\n" +
 	"\x04fact\"\x91\x01\n" +
 	"\rPinRegistered\x12\x1d\n" +
@@ -5066,6 +5113,7 @@ var file_pinfold_log_v1_log_proto_goTypes = []any{
 	(*CopiesTraded)(nil),       // 38: pinfold.log.v1.CopiesTraded
 	(*OfferEnded)(nil),         // 39: pinfold.log.v1.OfferEnded
 	(*TradeRefused)(nil),       // 40: pinfold.log.v1.TradeRefused
+	(*CopyReceived)(nil),       // 41: pinfold.log.v1.CopyReceived
 }
 var file_pinfold_log_v1_log_proto_depIdxs = []int32{
 	8,  // 0: pinfold.log.v1.Fact.pin_registered:type_name -> pinfold.log.v1.PinRegistered
@@ -5098,21 +5146,22 @@ var file_pinfold_log_v1_log_proto_depIdxs = []int32{
 	38, // 27: pinfold.log.v1.Fact.copies_traded:type_name -> pinfold.log.v1.CopiesTraded
 	39, // 28: pinfold.log.v1.Fact.offer_ended:type_name -> pinfold.log.v1.OfferEnded
 	40, // 29: pinfold.log.v1.Fact.trade_refused:type_name -> pinfold.log.v1.TradeRefused
-	31, // 30: pinfold.log.v1.Fact.step_goal_reached:type_name -> pinfold.log.v1.StepGoalReached
-	0,  // 31: pinfold.log.v1.PinRegistered.kind:type_name -> pinfold.log.v1.PinKind
-	1,  // 32: pinfold.log.v1.PinRetired.reason:type_name -> pinfold.log.v1.Retirement
-	13, // 33: pinfold.log.v1.RulesAdopted.sports:type_name -> pinfold.log.v1.Sport
-	14, // 34: pinfold.log.v1.RulesAdopted.zone:type_name -> pinfold.log.v1.ZoneOffset
-	2,  // 35: pinfold.log.v1.FriendshipRevoked.reason:type_name -> pinfold.log.v1.Revocation
-	2,  // 36: pinfold.log.v1.AwardRevoked.reason:type_name -> pinfold.log.v1.Revocation
-	3,  // 37: pinfold.log.v1.FriendshipEnded.ending:type_name -> pinfold.log.v1.Ending
-	4,  // 38: pinfold.log.v1.HalfRefused.refusal:type_name -> pinfold.log.v1.Refusal
-	5,  // 39: pinfold.log.v1.MedalAwarded.medal:type_name -> pinfold.log.v1.Medal
-	40, // [40:40] is the sub-list for method output_type
-	40, // [40:40] is the sub-list for method input_type
-	40, // [40:40] is the sub-list for extension type_name
-	40, // [40:40] is the sub-list for extension extendee
-	0,  // [0:40] is the sub-list for field type_name
+	41, // 30: pinfold.log.v1.Fact.copy_received:type_name -> pinfold.log.v1.CopyReceived
+	31, // 31: pinfold.log.v1.Fact.step_goal_reached:type_name -> pinfold.log.v1.StepGoalReached
+	0,  // 32: pinfold.log.v1.PinRegistered.kind:type_name -> pinfold.log.v1.PinKind
+	1,  // 33: pinfold.log.v1.PinRetired.reason:type_name -> pinfold.log.v1.Retirement
+	13, // 34: pinfold.log.v1.RulesAdopted.sports:type_name -> pinfold.log.v1.Sport
+	14, // 35: pinfold.log.v1.RulesAdopted.zone:type_name -> pinfold.log.v1.ZoneOffset
+	2,  // 36: pinfold.log.v1.FriendshipRevoked.reason:type_name -> pinfold.log.v1.Revocation
+	2,  // 37: pinfold.log.v1.AwardRevoked.reason:type_name -> pinfold.log.v1.Revocation
+	3,  // 38: pinfold.log.v1.FriendshipEnded.ending:type_name -> pinfold.log.v1.Ending
+	4,  // 39: pinfold.log.v1.HalfRefused.refusal:type_name -> pinfold.log.v1.Refusal
+	5,  // 40: pinfold.log.v1.MedalAwarded.medal:type_name -> pinfold.log.v1.Medal
+	41, // [41:41] is the sub-list for method output_type
+	41, // [41:41] is the sub-list for method input_type
+	41, // [41:41] is the sub-list for extension type_name
+	41, // [41:41] is the sub-list for extension extendee
+	0,  // [0:41] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_log_v1_log_proto_init() }
@@ -5152,6 +5201,7 @@ func file_pinfold_log_v1_log_proto_init() {
 		(*fact_CopiesTraded)(nil),
 		(*fact_OfferEnded)(nil),
 		(*fact_TradeRefused)(nil),
+		(*fact_CopyReceived)(nil),
 		(*fact_StepGoalReached)(nil),
 	}
 	type x struct{}

@@ -259,15 +259,16 @@ func (b0 Copy_builder) Build() *Copy {
 
 // EditionRules holds the rules of one design of trading pin.
 type EditionRules struct {
-	state               protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Id       uint32                 `protobuf:"varint,1,opt,name=id,proto3"`
-	xxx_hidden_Series   uint32                 `protobuf:"varint,2,opt,name=series,proto3"`
-	xxx_hidden_Limit    uint32                 `protobuf:"varint,3,opt,name=limit,proto3"`
-	xxx_hidden_Weight   uint32                 `protobuf:"varint,4,opt,name=weight,proto3"`
-	xxx_hidden_FirstDay int32                  `protobuf:"varint,5,opt,name=first_day,json=firstDay,proto3"`
-	xxx_hidden_LastDay  int32                  `protobuf:"varint,6,opt,name=last_day,json=lastDay,proto3"`
-	unknownFields       protoimpl.UnknownFields
-	sizeCache           protoimpl.SizeCache
+	state                 protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Id         uint32                 `protobuf:"varint,1,opt,name=id,proto3"`
+	xxx_hidden_Series     uint32                 `protobuf:"varint,2,opt,name=series,proto3"`
+	xxx_hidden_Limit      uint32                 `protobuf:"varint,3,opt,name=limit,proto3"`
+	xxx_hidden_Weight     uint32                 `protobuf:"varint,4,opt,name=weight,proto3"`
+	xxx_hidden_FirstDay   int32                  `protobuf:"varint,5,opt,name=first_day,json=firstDay,proto3"`
+	xxx_hidden_LastDay    int32                  `protobuf:"varint,6,opt,name=last_day,json=lastDay,proto3"`
+	xxx_hidden_Appearance *Appearance            `protobuf:"bytes,7,opt,name=appearance,proto3"`
+	unknownFields         protoimpl.UnknownFields
+	sizeCache             protoimpl.SizeCache
 }
 
 func (x *EditionRules) Reset() {
@@ -337,6 +338,13 @@ func (x *EditionRules) GetLastDay() int32 {
 	return 0
 }
 
+func (x *EditionRules) GetAppearance() *Appearance {
+	if x != nil {
+		return x.xxx_hidden_Appearance
+	}
+	return nil
+}
+
 func (x *EditionRules) SetId(v uint32) {
 	x.xxx_hidden_Id = v
 }
@@ -361,6 +369,21 @@ func (x *EditionRules) SetLastDay(v int32) {
 	x.xxx_hidden_LastDay = v
 }
 
+func (x *EditionRules) SetAppearance(v *Appearance) {
+	x.xxx_hidden_Appearance = v
+}
+
+func (x *EditionRules) HasAppearance() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Appearance != nil
+}
+
+func (x *EditionRules) ClearAppearance() {
+	x.xxx_hidden_Appearance = nil
+}
+
 type EditionRules_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -376,6 +399,8 @@ type EditionRules_builder struct {
 	FirstDay int32
 	// The last local day of issue, or 0.
 	LastDay int32
+	// What the edition looks like. It is absent if the log does not record that.
+	Appearance *Appearance
 }
 
 func (b0 EditionRules_builder) Build() *EditionRules {
@@ -386,6 +411,176 @@ func (b0 EditionRules_builder) Build() *EditionRules {
 	x.xxx_hidden_Series = b.Series
 	x.xxx_hidden_Limit = b.Limit
 	x.xxx_hidden_Weight = b.Weight
+	x.xxx_hidden_FirstDay = b.FirstDay
+	x.xxx_hidden_LastDay = b.LastDay
+	x.xxx_hidden_Appearance = b.Appearance
+	return m0
+}
+
+// Appearance identifies what an edition looks like. docs/reference/formats/log.md specifies the hashes.
+type Appearance struct {
+	state           protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Name []byte                 `protobuf:"bytes,1,opt,name=name,proto3"`
+	xxx_hidden_Art  []byte                 `protobuf:"bytes,2,opt,name=art,proto3"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
+}
+
+func (x *Appearance) Reset() {
+	*x = Appearance{}
+	mi := &file_pinfold_log_v1_trading_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Appearance) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Appearance) ProtoMessage() {}
+
+func (x *Appearance) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_log_v1_trading_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *Appearance) GetName() []byte {
+	if x != nil {
+		return x.xxx_hidden_Name
+	}
+	return nil
+}
+
+func (x *Appearance) GetArt() []byte {
+	if x != nil {
+		return x.xxx_hidden_Art
+	}
+	return nil
+}
+
+func (x *Appearance) SetName(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Name = v
+}
+
+func (x *Appearance) SetArt(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Art = v
+}
+
+type Appearance_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The SHA-256 hash of the name.
+	Name []byte
+	// The SHA-256 hash of the design and the picture.
+	Art []byte
+}
+
+func (b0 Appearance_builder) Build() *Appearance {
+	m0 := &Appearance{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Name = b.Name
+	x.xxx_hidden_Art = b.Art
+	return m0
+}
+
+// Pacing makes packs draw their limited pins from a pool that is released day by day.
+type Pacing struct {
+	state                protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Attendees uint32                 `protobuf:"varint,1,opt,name=attendees,proto3"`
+	xxx_hidden_FirstDay  int32                  `protobuf:"varint,2,opt,name=first_day,json=firstDay,proto3"`
+	xxx_hidden_LastDay   int32                  `protobuf:"varint,3,opt,name=last_day,json=lastDay,proto3"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
+}
+
+func (x *Pacing) Reset() {
+	*x = Pacing{}
+	mi := &file_pinfold_log_v1_trading_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Pacing) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Pacing) ProtoMessage() {}
+
+func (x *Pacing) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_log_v1_trading_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *Pacing) GetAttendees() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Attendees
+	}
+	return 0
+}
+
+func (x *Pacing) GetFirstDay() int32 {
+	if x != nil {
+		return x.xxx_hidden_FirstDay
+	}
+	return 0
+}
+
+func (x *Pacing) GetLastDay() int32 {
+	if x != nil {
+		return x.xxx_hidden_LastDay
+	}
+	return 0
+}
+
+func (x *Pacing) SetAttendees(v uint32) {
+	x.xxx_hidden_Attendees = v
+}
+
+func (x *Pacing) SetFirstDay(v int32) {
+	x.xxx_hidden_FirstDay = v
+}
+
+func (x *Pacing) SetLastDay(v int32) {
+	x.xxx_hidden_LastDay = v
+}
+
+type Pacing_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The expected number of attendees, above 0.
+	Attendees uint32
+	// The event's first local day, in days since 1970-01-01, or 0.
+	FirstDay int32
+	// The event's last local day, or 0.
+	LastDay int32
+}
+
+func (b0 Pacing_builder) Build() *Pacing {
+	m0 := &Pacing{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Attendees = b.Attendees
 	x.xxx_hidden_FirstDay = b.FirstDay
 	x.xxx_hidden_LastDay = b.LastDay
 	return m0
@@ -400,6 +595,7 @@ type EditionsAdopted struct {
 	xxx_hidden_PacksPerDay  uint32                 `protobuf:"varint,4,opt,name=packs_per_day,json=packsPerDay,proto3"`
 	xxx_hidden_Off          bool                   `protobuf:"varint,5,opt,name=off,proto3"`
 	xxx_hidden_After        uint64                 `protobuf:"varint,6,opt,name=after,proto3"`
+	xxx_hidden_Pacing       *Pacing                `protobuf:"bytes,7,opt,name=pacing,proto3"`
 	xxx_hidden_Session      []byte                 `protobuf:"bytes,14,opt,name=session,proto3"`
 	xxx_hidden_Operator     string                 `protobuf:"bytes,15,opt,name=operator,proto3"`
 	unknownFields           protoimpl.UnknownFields
@@ -408,7 +604,7 @@ type EditionsAdopted struct {
 
 func (x *EditionsAdopted) Reset() {
 	*x = EditionsAdopted{}
-	mi := &file_pinfold_log_v1_trading_proto_msgTypes[2]
+	mi := &file_pinfold_log_v1_trading_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -420,7 +616,7 @@ func (x *EditionsAdopted) String() string {
 func (*EditionsAdopted) ProtoMessage() {}
 
 func (x *EditionsAdopted) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_trading_proto_msgTypes[2]
+	mi := &file_pinfold_log_v1_trading_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -475,6 +671,13 @@ func (x *EditionsAdopted) GetAfter() uint64 {
 	return 0
 }
 
+func (x *EditionsAdopted) GetPacing() *Pacing {
+	if x != nil {
+		return x.xxx_hidden_Pacing
+	}
+	return nil
+}
+
 func (x *EditionsAdopted) GetSession() []byte {
 	if x != nil {
 		return x.xxx_hidden_Session
@@ -513,6 +716,10 @@ func (x *EditionsAdopted) SetAfter(v uint64) {
 	x.xxx_hidden_After = v
 }
 
+func (x *EditionsAdopted) SetPacing(v *Pacing) {
+	x.xxx_hidden_Pacing = v
+}
+
 func (x *EditionsAdopted) SetSession(v []byte) {
 	if v == nil {
 		v = []byte{}
@@ -522,6 +729,17 @@ func (x *EditionsAdopted) SetSession(v []byte) {
 
 func (x *EditionsAdopted) SetOperator(v string) {
 	x.xxx_hidden_Operator = v
+}
+
+func (x *EditionsAdopted) HasPacing() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Pacing != nil
+}
+
+func (x *EditionsAdopted) ClearPacing() {
+	x.xxx_hidden_Pacing = nil
 }
 
 type EditionsAdopted_builder struct {
@@ -539,6 +757,8 @@ type EditionsAdopted_builder struct {
 	Off bool
 	// The log sequence of the adoption in force, or 0. The command is refused if this value is out of date.
 	After uint64
+	// If this is absent, all pins are drawn by weight.
+	Pacing *Pacing
 	// The id of the session that requested this fact, 16 bytes, or empty.
 	Session []byte
 	// The name of the operator that requested this fact, or empty.
@@ -555,6 +775,7 @@ func (b0 EditionsAdopted_builder) Build() *EditionsAdopted {
 	x.xxx_hidden_PacksPerDay = b.PacksPerDay
 	x.xxx_hidden_Off = b.Off
 	x.xxx_hidden_After = b.After
+	x.xxx_hidden_Pacing = b.Pacing
 	x.xxx_hidden_Session = b.Session
 	x.xxx_hidden_Operator = b.Operator
 	return m0
@@ -567,6 +788,7 @@ type PackOpened struct {
 	xxx_hidden_Pack     uint32                 `protobuf:"varint,2,opt,name=pack,proto3"`
 	xxx_hidden_Day      int32                  `protobuf:"varint,3,opt,name=day,proto3"`
 	xxx_hidden_Random   []byte                 `protobuf:"bytes,4,opt,name=random,proto3"`
+	xxx_hidden_Early    bool                   `protobuf:"varint,5,opt,name=early,proto3"`
 	xxx_hidden_Session  []byte                 `protobuf:"bytes,14,opt,name=session,proto3"`
 	xxx_hidden_Operator string                 `protobuf:"bytes,15,opt,name=operator,proto3"`
 	unknownFields       protoimpl.UnknownFields
@@ -575,7 +797,7 @@ type PackOpened struct {
 
 func (x *PackOpened) Reset() {
 	*x = PackOpened{}
-	mi := &file_pinfold_log_v1_trading_proto_msgTypes[3]
+	mi := &file_pinfold_log_v1_trading_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -587,7 +809,7 @@ func (x *PackOpened) String() string {
 func (*PackOpened) ProtoMessage() {}
 
 func (x *PackOpened) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_trading_proto_msgTypes[3]
+	mi := &file_pinfold_log_v1_trading_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -626,6 +848,13 @@ func (x *PackOpened) GetRandom() []byte {
 	return nil
 }
 
+func (x *PackOpened) GetEarly() bool {
+	if x != nil {
+		return x.xxx_hidden_Early
+	}
+	return false
+}
+
 func (x *PackOpened) GetSession() []byte {
 	if x != nil {
 		return x.xxx_hidden_Session
@@ -662,6 +891,10 @@ func (x *PackOpened) SetRandom(v []byte) {
 	x.xxx_hidden_Random = v
 }
 
+func (x *PackOpened) SetEarly(v bool) {
+	x.xxx_hidden_Early = v
+}
+
 func (x *PackOpened) SetSession(v []byte) {
 	if v == nil {
 		v = []byte{}
@@ -684,6 +917,8 @@ type PackOpened_builder struct {
 	Day int32
 	// The 16 random bytes from the gateway that decide the draw.
 	Random []byte
+	// Whether the event has not opened, so that the pack has no limited pin. It is set only under pacing.
+	Early bool
 	// The id of the session that requested this fact, 16 bytes, or empty.
 	Session []byte
 	// The name of the operator that requested this fact, or empty.
@@ -698,6 +933,7 @@ func (b0 PackOpened_builder) Build() *PackOpened {
 	x.xxx_hidden_Pack = b.Pack
 	x.xxx_hidden_Day = b.Day
 	x.xxx_hidden_Random = b.Random
+	x.xxx_hidden_Early = b.Early
 	x.xxx_hidden_Session = b.Session
 	x.xxx_hidden_Operator = b.Operator
 	return m0
@@ -717,7 +953,7 @@ type PlaceVisited struct {
 
 func (x *PlaceVisited) Reset() {
 	*x = PlaceVisited{}
-	mi := &file_pinfold_log_v1_trading_proto_msgTypes[4]
+	mi := &file_pinfold_log_v1_trading_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -729,7 +965,7 @@ func (x *PlaceVisited) String() string {
 func (*PlaceVisited) ProtoMessage() {}
 
 func (x *PlaceVisited) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_trading_proto_msgTypes[4]
+	mi := &file_pinfold_log_v1_trading_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -843,7 +1079,7 @@ type CopyOffered struct {
 
 func (x *CopyOffered) Reset() {
 	*x = CopyOffered{}
-	mi := &file_pinfold_log_v1_trading_proto_msgTypes[5]
+	mi := &file_pinfold_log_v1_trading_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -855,7 +1091,7 @@ func (x *CopyOffered) String() string {
 func (*CopyOffered) ProtoMessage() {}
 
 func (x *CopyOffered) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_trading_proto_msgTypes[5]
+	mi := &file_pinfold_log_v1_trading_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -996,7 +1232,7 @@ type OfferAnswered struct {
 
 func (x *OfferAnswered) Reset() {
 	*x = OfferAnswered{}
-	mi := &file_pinfold_log_v1_trading_proto_msgTypes[6]
+	mi := &file_pinfold_log_v1_trading_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1008,7 +1244,7 @@ func (x *OfferAnswered) String() string {
 func (*OfferAnswered) ProtoMessage() {}
 
 func (x *OfferAnswered) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_trading_proto_msgTypes[6]
+	mi := &file_pinfold_log_v1_trading_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1120,7 +1356,7 @@ type CopyIssued struct {
 
 func (x *CopyIssued) Reset() {
 	*x = CopyIssued{}
-	mi := &file_pinfold_log_v1_trading_proto_msgTypes[7]
+	mi := &file_pinfold_log_v1_trading_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1132,7 +1368,7 @@ func (x *CopyIssued) String() string {
 func (*CopyIssued) ProtoMessage() {}
 
 func (x *CopyIssued) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_trading_proto_msgTypes[7]
+	mi := &file_pinfold_log_v1_trading_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1225,6 +1461,135 @@ func (b0 CopyIssued_builder) Build() *CopyIssued {
 	return m0
 }
 
+// CopyReceived records that a limited copy has a new owner, if its edition has a recorded appearance.
+type CopyReceived struct {
+	state                 protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Wearer     []byte                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
+	xxx_hidden_Copy       *Copy                  `protobuf:"bytes,2,opt,name=copy,proto3"`
+	xxx_hidden_Limit      uint32                 `protobuf:"varint,3,opt,name=limit,proto3"`
+	xxx_hidden_Appearance *Appearance            `protobuf:"bytes,4,opt,name=appearance,proto3"`
+	unknownFields         protoimpl.UnknownFields
+	sizeCache             protoimpl.SizeCache
+}
+
+func (x *CopyReceived) Reset() {
+	*x = CopyReceived{}
+	mi := &file_pinfold_log_v1_trading_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CopyReceived) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CopyReceived) ProtoMessage() {}
+
+func (x *CopyReceived) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_log_v1_trading_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *CopyReceived) GetWearer() []byte {
+	if x != nil {
+		return x.xxx_hidden_Wearer
+	}
+	return nil
+}
+
+func (x *CopyReceived) GetCopy() *Copy {
+	if x != nil {
+		return x.xxx_hidden_Copy
+	}
+	return nil
+}
+
+func (x *CopyReceived) GetLimit() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Limit
+	}
+	return 0
+}
+
+func (x *CopyReceived) GetAppearance() *Appearance {
+	if x != nil {
+		return x.xxx_hidden_Appearance
+	}
+	return nil
+}
+
+func (x *CopyReceived) SetWearer(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Wearer = v
+}
+
+func (x *CopyReceived) SetCopy(v *Copy) {
+	x.xxx_hidden_Copy = v
+}
+
+func (x *CopyReceived) SetLimit(v uint32) {
+	x.xxx_hidden_Limit = v
+}
+
+func (x *CopyReceived) SetAppearance(v *Appearance) {
+	x.xxx_hidden_Appearance = v
+}
+
+func (x *CopyReceived) HasCopy() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Copy != nil
+}
+
+func (x *CopyReceived) HasAppearance() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Appearance != nil
+}
+
+func (x *CopyReceived) ClearCopy() {
+	x.xxx_hidden_Copy = nil
+}
+
+func (x *CopyReceived) ClearAppearance() {
+	x.xxx_hidden_Appearance = nil
+}
+
+type CopyReceived_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The new owner's id, 16 bytes.
+	Wearer []byte
+	// The copy.
+	Copy *Copy
+	// The edition's limit at that time.
+	Limit uint32
+	// The edition's appearance at that time.
+	Appearance *Appearance
+}
+
+func (b0 CopyReceived_builder) Build() *CopyReceived {
+	m0 := &CopyReceived{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Wearer = b.Wearer
+	x.xxx_hidden_Copy = b.Copy
+	x.xxx_hidden_Limit = b.Limit
+	x.xxx_hidden_Appearance = b.Appearance
+	return m0
+}
+
 // CopiesTraded records that an offer was accepted, and that its copies changed owners.
 type CopiesTraded struct {
 	state                protoimpl.MessageState `protogen:"opaque.v1"`
@@ -1239,7 +1604,7 @@ type CopiesTraded struct {
 
 func (x *CopiesTraded) Reset() {
 	*x = CopiesTraded{}
-	mi := &file_pinfold_log_v1_trading_proto_msgTypes[8]
+	mi := &file_pinfold_log_v1_trading_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1251,7 +1616,7 @@ func (x *CopiesTraded) String() string {
 func (*CopiesTraded) ProtoMessage() {}
 
 func (x *CopiesTraded) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_trading_proto_msgTypes[8]
+	mi := &file_pinfold_log_v1_trading_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1385,7 +1750,7 @@ type OfferEnded struct {
 
 func (x *OfferEnded) Reset() {
 	*x = OfferEnded{}
-	mi := &file_pinfold_log_v1_trading_proto_msgTypes[9]
+	mi := &file_pinfold_log_v1_trading_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1397,7 +1762,7 @@ func (x *OfferEnded) String() string {
 func (*OfferEnded) ProtoMessage() {}
 
 func (x *OfferEnded) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_trading_proto_msgTypes[9]
+	mi := &file_pinfold_log_v1_trading_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1494,7 +1859,7 @@ type TradeRefused struct {
 
 func (x *TradeRefused) Reset() {
 	*x = TradeRefused{}
-	mi := &file_pinfold_log_v1_trading_proto_msgTypes[10]
+	mi := &file_pinfold_log_v1_trading_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1506,7 +1871,7 @@ func (x *TradeRefused) String() string {
 func (*TradeRefused) ProtoMessage() {}
 
 func (x *TradeRefused) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_trading_proto_msgTypes[10]
+	mi := &file_pinfold_log_v1_trading_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1581,29 +1946,42 @@ const file_pinfold_log_v1_trading_proto_rawDesc = "" +
 	"\x1cpinfold/log/v1/trading.proto\x12\x0epinfold.log.v1\"8\n" +
 	"\x04Copy\x12\x18\n" +
 	"\aedition\x18\x01 \x01(\rR\aedition\x12\x16\n" +
-	"\x06number\x18\x02 \x01(\rR\x06number\"\x9c\x01\n" +
+	"\x06number\x18\x02 \x01(\rR\x06number\"\xd8\x01\n" +
 	"\fEditionRules\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\rR\x02id\x12\x16\n" +
 	"\x06series\x18\x02 \x01(\rR\x06series\x12\x14\n" +
 	"\x05limit\x18\x03 \x01(\rR\x05limit\x12\x16\n" +
 	"\x06weight\x18\x04 \x01(\rR\x06weight\x12\x1b\n" +
 	"\tfirst_day\x18\x05 \x01(\x05R\bfirstDay\x12\x19\n" +
-	"\blast_day\x18\x06 \x01(\x05R\alastDay\"\x8f\x02\n" +
+	"\blast_day\x18\x06 \x01(\x05R\alastDay\x12:\n" +
+	"\n" +
+	"appearance\x18\a \x01(\v2\x1a.pinfold.log.v1.AppearanceR\n" +
+	"appearance\"2\n" +
+	"\n" +
+	"Appearance\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\fR\x04name\x12\x10\n" +
+	"\x03art\x18\x02 \x01(\fR\x03art\"^\n" +
+	"\x06Pacing\x12\x1c\n" +
+	"\tattendees\x18\x01 \x01(\rR\tattendees\x12\x1b\n" +
+	"\tfirst_day\x18\x02 \x01(\x05R\bfirstDay\x12\x19\n" +
+	"\blast_day\x18\x03 \x01(\x05R\alastDay\"\xbf\x02\n" +
 	"\x0fEditionsAdopted\x128\n" +
 	"\beditions\x18\x01 \x03(\v2\x1c.pinfold.log.v1.EditionRulesR\beditions\x12\x1b\n" +
 	"\tpack_size\x18\x02 \x01(\rR\bpackSize\x12#\n" +
 	"\rwaiting_packs\x18\x03 \x01(\rR\fwaitingPacks\x12\"\n" +
 	"\rpacks_per_day\x18\x04 \x01(\rR\vpacksPerDay\x12\x10\n" +
 	"\x03off\x18\x05 \x01(\bR\x03off\x12\x14\n" +
-	"\x05after\x18\x06 \x01(\x04R\x05after\x12\x18\n" +
+	"\x05after\x18\x06 \x01(\x04R\x05after\x12.\n" +
+	"\x06pacing\x18\a \x01(\v2\x16.pinfold.log.v1.PacingR\x06pacing\x12\x18\n" +
 	"\asession\x18\x0e \x01(\fR\asession\x12\x1a\n" +
-	"\boperator\x18\x0f \x01(\tR\boperator\"\x98\x01\n" +
+	"\boperator\x18\x0f \x01(\tR\boperator\"\xae\x01\n" +
 	"\n" +
 	"PackOpened\x12\x16\n" +
 	"\x06wearer\x18\x01 \x01(\fR\x06wearer\x12\x12\n" +
 	"\x04pack\x18\x02 \x01(\rR\x04pack\x12\x10\n" +
 	"\x03day\x18\x03 \x01(\x05R\x03day\x12\x16\n" +
-	"\x06random\x18\x04 \x01(\fR\x06random\x12\x18\n" +
+	"\x06random\x18\x04 \x01(\fR\x06random\x12\x14\n" +
+	"\x05early\x18\x05 \x01(\bR\x05early\x12\x18\n" +
 	"\asession\x18\x0e \x01(\fR\asession\x12\x1a\n" +
 	"\boperator\x18\x0f \x01(\tR\boperator\"\x88\x01\n" +
 	"\fPlaceVisited\x12\x16\n" +
@@ -1630,7 +2008,14 @@ const file_pinfold_log_v1_trading_proto_rawDesc = "" +
 	"\x06wearer\x18\x01 \x01(\fR\x06wearer\x12(\n" +
 	"\x04copy\x18\x02 \x01(\v2\x14.pinfold.log.v1.CopyR\x04copy\x12\x16\n" +
 	"\x06series\x18\x03 \x01(\rR\x06series\x12\x14\n" +
-	"\x05limit\x18\x04 \x01(\rR\x05limit\"\xb8\x01\n" +
+	"\x05limit\x18\x04 \x01(\rR\x05limit\"\xa2\x01\n" +
+	"\fCopyReceived\x12\x16\n" +
+	"\x06wearer\x18\x01 \x01(\fR\x06wearer\x12(\n" +
+	"\x04copy\x18\x02 \x01(\v2\x14.pinfold.log.v1.CopyR\x04copy\x12\x14\n" +
+	"\x05limit\x18\x03 \x01(\rR\x05limit\x12:\n" +
+	"\n" +
+	"appearance\x18\x04 \x01(\v2\x1a.pinfold.log.v1.AppearanceR\n" +
+	"appearance\"\xb8\x01\n" +
 	"\fCopiesTraded\x12\x14\n" +
 	"\x05offer\x18\x01 \x01(\x04R\x05offer\x12\x16\n" +
 	"\x06sender\x18\x02 \x01(\fR\x06sender\x12\x1c\n" +
@@ -1675,35 +2060,42 @@ const file_pinfold_log_v1_trading_proto_rawDesc = "" +
 	"\x18TRADE_REFUSAL_HAS_COPIES\x10\x11B$Z\"pinfold/proto/pinfold/log/v1;logv1b\x06proto3"
 
 var file_pinfold_log_v1_trading_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_pinfold_log_v1_trading_proto_msgTypes = make([]protoimpl.MessageInfo, 11)
+var file_pinfold_log_v1_trading_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
 var file_pinfold_log_v1_trading_proto_goTypes = []any{
 	(OfferEnding)(0),        // 0: pinfold.log.v1.OfferEnding
 	(TradeRefusal)(0),       // 1: pinfold.log.v1.TradeRefusal
 	(*Copy)(nil),            // 2: pinfold.log.v1.Copy
 	(*EditionRules)(nil),    // 3: pinfold.log.v1.EditionRules
-	(*EditionsAdopted)(nil), // 4: pinfold.log.v1.EditionsAdopted
-	(*PackOpened)(nil),      // 5: pinfold.log.v1.PackOpened
-	(*PlaceVisited)(nil),    // 6: pinfold.log.v1.PlaceVisited
-	(*CopyOffered)(nil),     // 7: pinfold.log.v1.CopyOffered
-	(*OfferAnswered)(nil),   // 8: pinfold.log.v1.OfferAnswered
-	(*CopyIssued)(nil),      // 9: pinfold.log.v1.CopyIssued
-	(*CopiesTraded)(nil),    // 10: pinfold.log.v1.CopiesTraded
-	(*OfferEnded)(nil),      // 11: pinfold.log.v1.OfferEnded
-	(*TradeRefused)(nil),    // 12: pinfold.log.v1.TradeRefused
+	(*Appearance)(nil),      // 4: pinfold.log.v1.Appearance
+	(*Pacing)(nil),          // 5: pinfold.log.v1.Pacing
+	(*EditionsAdopted)(nil), // 6: pinfold.log.v1.EditionsAdopted
+	(*PackOpened)(nil),      // 7: pinfold.log.v1.PackOpened
+	(*PlaceVisited)(nil),    // 8: pinfold.log.v1.PlaceVisited
+	(*CopyOffered)(nil),     // 9: pinfold.log.v1.CopyOffered
+	(*OfferAnswered)(nil),   // 10: pinfold.log.v1.OfferAnswered
+	(*CopyIssued)(nil),      // 11: pinfold.log.v1.CopyIssued
+	(*CopyReceived)(nil),    // 12: pinfold.log.v1.CopyReceived
+	(*CopiesTraded)(nil),    // 13: pinfold.log.v1.CopiesTraded
+	(*OfferEnded)(nil),      // 14: pinfold.log.v1.OfferEnded
+	(*TradeRefused)(nil),    // 15: pinfold.log.v1.TradeRefused
 }
 var file_pinfold_log_v1_trading_proto_depIdxs = []int32{
-	3, // 0: pinfold.log.v1.EditionsAdopted.editions:type_name -> pinfold.log.v1.EditionRules
-	2, // 1: pinfold.log.v1.CopyOffered.copy:type_name -> pinfold.log.v1.Copy
-	2, // 2: pinfold.log.v1.CopyIssued.copy:type_name -> pinfold.log.v1.Copy
-	2, // 3: pinfold.log.v1.CopiesTraded.given:type_name -> pinfold.log.v1.Copy
-	2, // 4: pinfold.log.v1.CopiesTraded.returned:type_name -> pinfold.log.v1.Copy
-	0, // 5: pinfold.log.v1.OfferEnded.ending:type_name -> pinfold.log.v1.OfferEnding
-	1, // 6: pinfold.log.v1.TradeRefused.refusal:type_name -> pinfold.log.v1.TradeRefusal
-	7, // [7:7] is the sub-list for method output_type
-	7, // [7:7] is the sub-list for method input_type
-	7, // [7:7] is the sub-list for extension type_name
-	7, // [7:7] is the sub-list for extension extendee
-	0, // [0:7] is the sub-list for field type_name
+	4,  // 0: pinfold.log.v1.EditionRules.appearance:type_name -> pinfold.log.v1.Appearance
+	3,  // 1: pinfold.log.v1.EditionsAdopted.editions:type_name -> pinfold.log.v1.EditionRules
+	5,  // 2: pinfold.log.v1.EditionsAdopted.pacing:type_name -> pinfold.log.v1.Pacing
+	2,  // 3: pinfold.log.v1.CopyOffered.copy:type_name -> pinfold.log.v1.Copy
+	2,  // 4: pinfold.log.v1.CopyIssued.copy:type_name -> pinfold.log.v1.Copy
+	2,  // 5: pinfold.log.v1.CopyReceived.copy:type_name -> pinfold.log.v1.Copy
+	4,  // 6: pinfold.log.v1.CopyReceived.appearance:type_name -> pinfold.log.v1.Appearance
+	2,  // 7: pinfold.log.v1.CopiesTraded.given:type_name -> pinfold.log.v1.Copy
+	2,  // 8: pinfold.log.v1.CopiesTraded.returned:type_name -> pinfold.log.v1.Copy
+	0,  // 9: pinfold.log.v1.OfferEnded.ending:type_name -> pinfold.log.v1.OfferEnding
+	1,  // 10: pinfold.log.v1.TradeRefused.refusal:type_name -> pinfold.log.v1.TradeRefusal
+	11, // [11:11] is the sub-list for method output_type
+	11, // [11:11] is the sub-list for method input_type
+	11, // [11:11] is the sub-list for extension type_name
+	11, // [11:11] is the sub-list for extension extendee
+	0,  // [0:11] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_log_v1_trading_proto_init() }
@@ -1717,7 +2109,7 @@ func file_pinfold_log_v1_trading_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_log_v1_trading_proto_rawDesc), len(file_pinfold_log_v1_trading_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   11,
+			NumMessages:   14,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -629,6 +629,7 @@ type CompareHoldingsRequest struct {
 	xxx_hidden_Wearer string                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
 	xxx_hidden_Others []string               `protobuf:"bytes,2,rep,name=others,proto3"`
 	xxx_hidden_MinSeq uint64                 `protobuf:"varint,3,opt,name=min_seq,json=minSeq,proto3"`
+	xxx_hidden_Day    int32                  `protobuf:"varint,4,opt,name=day,proto3"`
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
 }
@@ -679,6 +680,13 @@ func (x *CompareHoldingsRequest) GetMinSeq() uint64 {
 	return 0
 }
 
+func (x *CompareHoldingsRequest) GetDay() int32 {
+	if x != nil {
+		return x.xxx_hidden_Day
+	}
+	return 0
+}
+
 func (x *CompareHoldingsRequest) SetWearer(v string) {
 	x.xxx_hidden_Wearer = v
 }
@@ -691,6 +699,10 @@ func (x *CompareHoldingsRequest) SetMinSeq(v uint64) {
 	x.xxx_hidden_MinSeq = v
 }
 
+func (x *CompareHoldingsRequest) SetDay(v int32) {
+	x.xxx_hidden_Day = v
+}
+
 type CompareHoldingsRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -700,6 +712,8 @@ type CompareHoldingsRequest_builder struct {
 	Others []string
 	// Wait until the response reflects this log sequence.
 	MinSeq uint64
+	// The local day for `pool`, in days since 1970-01-01.
+	Day int32
 }
 
 func (b0 CompareHoldingsRequest_builder) Build() *CompareHoldingsRequest {
@@ -709,6 +723,7 @@ func (b0 CompareHoldingsRequest_builder) Build() *CompareHoldingsRequest {
 	x.xxx_hidden_Wearer = b.Wearer
 	x.xxx_hidden_Others = b.Others
 	x.xxx_hidden_MinSeq = b.MinSeq
+	x.xxx_hidden_Day = b.Day
 	return m0
 }
 
@@ -716,6 +731,7 @@ type CompareHoldingsResponse struct {
 	state             protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Spares *[]*Spares             `protobuf:"bytes,1,rep,name=spares,proto3"`
 	xxx_hidden_Issued map[uint32]uint32      `protobuf:"bytes,2,rep,name=issued,proto3" protobuf_key:"varint,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	xxx_hidden_Pool   map[uint32]uint32      `protobuf:"bytes,3,rep,name=pool,proto3" protobuf_key:"varint,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
 }
@@ -761,12 +777,23 @@ func (x *CompareHoldingsResponse) GetIssued() map[uint32]uint32 {
 	return nil
 }
 
+func (x *CompareHoldingsResponse) GetPool() map[uint32]uint32 {
+	if x != nil {
+		return x.xxx_hidden_Pool
+	}
+	return nil
+}
+
 func (x *CompareHoldingsResponse) SetSpares(v []*Spares) {
 	x.xxx_hidden_Spares = &v
 }
 
 func (x *CompareHoldingsResponse) SetIssued(v map[uint32]uint32) {
 	x.xxx_hidden_Issued = v
+}
+
+func (x *CompareHoldingsResponse) SetPool(v map[uint32]uint32) {
+	x.xxx_hidden_Pool = v
 }
 
 type CompareHoldingsResponse_builder struct {
@@ -776,6 +803,8 @@ type CompareHoldingsResponse_builder struct {
 	Spares []*Spares
 	// The number of issued copies, by limited edition.
 	Issued map[uint32]uint32
+	// The number of limited copies that paced packs can still hold on that day, by edition.
+	Pool map[uint32]uint32
 }
 
 func (b0 CompareHoldingsResponse_builder) Build() *CompareHoldingsResponse {
@@ -784,6 +813,7 @@ func (b0 CompareHoldingsResponse_builder) Build() *CompareHoldingsResponse {
 	_, _ = b, x
 	x.xxx_hidden_Spares = &b.Spares
 	x.xxx_hidden_Issued = b.Issued
+	x.xxx_hidden_Pool = b.Pool
 	return m0
 }
 
@@ -1137,15 +1167,20 @@ const file_pinfold_rewards_v1_ownership_proto_rawDesc = "" +
 	"\trecipient\x18\x03 \x01(\tR\trecipient\x12(\n" +
 	"\x04copy\x18\x04 \x01(\v2\x14.pinfold.log.v1.CopyR\x04copy\x12\x16\n" +
 	"\x06wanted\x18\x05 \x01(\rR\x06wanted\x120\n" +
-	"\breturned\x18\x06 \x01(\v2\x14.pinfold.log.v1.CopyR\breturned\"a\n" +
+	"\breturned\x18\x06 \x01(\v2\x14.pinfold.log.v1.CopyR\breturned\"s\n" +
 	"\x16CompareHoldingsRequest\x12\x16\n" +
 	"\x06wearer\x18\x01 \x01(\tR\x06wearer\x12\x16\n" +
 	"\x06others\x18\x02 \x03(\tR\x06others\x12\x17\n" +
-	"\amin_seq\x18\x03 \x01(\x04R\x06minSeq\"\xd9\x01\n" +
+	"\amin_seq\x18\x03 \x01(\x04R\x06minSeq\x12\x10\n" +
+	"\x03day\x18\x04 \x01(\x05R\x03day\"\xdd\x02\n" +
 	"\x17CompareHoldingsResponse\x122\n" +
 	"\x06spares\x18\x01 \x03(\v2\x1a.pinfold.rewards.v1.SparesR\x06spares\x12O\n" +
-	"\x06issued\x18\x02 \x03(\v27.pinfold.rewards.v1.CompareHoldingsResponse.IssuedEntryR\x06issued\x1a9\n" +
+	"\x06issued\x18\x02 \x03(\v27.pinfold.rewards.v1.CompareHoldingsResponse.IssuedEntryR\x06issued\x12I\n" +
+	"\x04pool\x18\x03 \x03(\v25.pinfold.rewards.v1.CompareHoldingsResponse.PoolEntryR\x04pool\x1a9\n" +
 	"\vIssuedEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\rR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\x1a7\n" +
+	"\tPoolEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\rR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"H\n" +
 	"\x06Spares\x12\x16\n" +
@@ -1169,7 +1204,7 @@ const file_pinfold_rewards_v1_ownership_proto_rawDesc = "" +
 	"\n" +
 	"GetOutcome\x12%.pinfold.rewards.v1.GetOutcomeRequest\x1a&.pinfold.rewards.v1.GetOutcomeResponse\"\x05\xa2\x94%\x01\tB,Z*pinfold/proto/pinfold/rewards/v1;rewardsv1b\x06proto3"
 
-var file_pinfold_rewards_v1_ownership_proto_msgTypes = make([]protoimpl.MessageInfo, 13)
+var file_pinfold_rewards_v1_ownership_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
 var file_pinfold_rewards_v1_ownership_proto_goTypes = []any{
 	(*GetEditionsRequest)(nil),      // 0: pinfold.rewards.v1.GetEditionsRequest
 	(*GetEditionsResponse)(nil),     // 1: pinfold.rewards.v1.GetEditionsResponse
@@ -1184,37 +1219,39 @@ var file_pinfold_rewards_v1_ownership_proto_goTypes = []any{
 	nil,                             // 10: pinfold.rewards.v1.GetEditionsResponse.IssuedEntry
 	nil,                             // 11: pinfold.rewards.v1.GetEditionsResponse.VisitsEntry
 	nil,                             // 12: pinfold.rewards.v1.CompareHoldingsResponse.IssuedEntry
-	(*v1.EditionsAdopted)(nil),      // 13: pinfold.log.v1.EditionsAdopted
-	(*v1.Copy)(nil),                 // 14: pinfold.log.v1.Copy
-	(v1.TradeRefusal)(0),            // 15: pinfold.log.v1.TradeRefusal
+	nil,                             // 13: pinfold.rewards.v1.CompareHoldingsResponse.PoolEntry
+	(*v1.EditionsAdopted)(nil),      // 14: pinfold.log.v1.EditionsAdopted
+	(*v1.Copy)(nil),                 // 15: pinfold.log.v1.Copy
+	(v1.TradeRefusal)(0),            // 16: pinfold.log.v1.TradeRefusal
 }
 var file_pinfold_rewards_v1_ownership_proto_depIdxs = []int32{
-	13, // 0: pinfold.rewards.v1.GetEditionsResponse.editions:type_name -> pinfold.log.v1.EditionsAdopted
+	14, // 0: pinfold.rewards.v1.GetEditionsResponse.editions:type_name -> pinfold.log.v1.EditionsAdopted
 	10, // 1: pinfold.rewards.v1.GetEditionsResponse.issued:type_name -> pinfold.rewards.v1.GetEditionsResponse.IssuedEntry
 	11, // 2: pinfold.rewards.v1.GetEditionsResponse.visits:type_name -> pinfold.rewards.v1.GetEditionsResponse.VisitsEntry
-	14, // 3: pinfold.rewards.v1.Holdings.copies:type_name -> pinfold.log.v1.Copy
+	15, // 3: pinfold.rewards.v1.Holdings.copies:type_name -> pinfold.log.v1.Copy
 	4,  // 4: pinfold.rewards.v1.Holdings.offers:type_name -> pinfold.rewards.v1.TradeOffer
 	4,  // 5: pinfold.rewards.v1.Holdings.trades:type_name -> pinfold.rewards.v1.TradeOffer
-	14, // 6: pinfold.rewards.v1.TradeOffer.copy:type_name -> pinfold.log.v1.Copy
-	14, // 7: pinfold.rewards.v1.TradeOffer.returned:type_name -> pinfold.log.v1.Copy
+	15, // 6: pinfold.rewards.v1.TradeOffer.copy:type_name -> pinfold.log.v1.Copy
+	15, // 7: pinfold.rewards.v1.TradeOffer.returned:type_name -> pinfold.log.v1.Copy
 	7,  // 8: pinfold.rewards.v1.CompareHoldingsResponse.spares:type_name -> pinfold.rewards.v1.Spares
 	12, // 9: pinfold.rewards.v1.CompareHoldingsResponse.issued:type_name -> pinfold.rewards.v1.CompareHoldingsResponse.IssuedEntry
-	15, // 10: pinfold.rewards.v1.GetOutcomeResponse.refusal:type_name -> pinfold.log.v1.TradeRefusal
-	14, // 11: pinfold.rewards.v1.GetOutcomeResponse.copies:type_name -> pinfold.log.v1.Copy
-	4,  // 12: pinfold.rewards.v1.GetOutcomeResponse.offer:type_name -> pinfold.rewards.v1.TradeOffer
-	0,  // 13: pinfold.rewards.v1.OwnershipService.GetEditions:input_type -> pinfold.rewards.v1.GetEditionsRequest
-	2,  // 14: pinfold.rewards.v1.OwnershipService.GetHoldings:input_type -> pinfold.rewards.v1.GetHoldingsRequest
-	5,  // 15: pinfold.rewards.v1.OwnershipService.CompareHoldings:input_type -> pinfold.rewards.v1.CompareHoldingsRequest
-	8,  // 16: pinfold.rewards.v1.OwnershipService.GetOutcome:input_type -> pinfold.rewards.v1.GetOutcomeRequest
-	1,  // 17: pinfold.rewards.v1.OwnershipService.GetEditions:output_type -> pinfold.rewards.v1.GetEditionsResponse
-	3,  // 18: pinfold.rewards.v1.OwnershipService.GetHoldings:output_type -> pinfold.rewards.v1.Holdings
-	6,  // 19: pinfold.rewards.v1.OwnershipService.CompareHoldings:output_type -> pinfold.rewards.v1.CompareHoldingsResponse
-	9,  // 20: pinfold.rewards.v1.OwnershipService.GetOutcome:output_type -> pinfold.rewards.v1.GetOutcomeResponse
-	17, // [17:21] is the sub-list for method output_type
-	13, // [13:17] is the sub-list for method input_type
-	13, // [13:13] is the sub-list for extension type_name
-	13, // [13:13] is the sub-list for extension extendee
-	0,  // [0:13] is the sub-list for field type_name
+	13, // 10: pinfold.rewards.v1.CompareHoldingsResponse.pool:type_name -> pinfold.rewards.v1.CompareHoldingsResponse.PoolEntry
+	16, // 11: pinfold.rewards.v1.GetOutcomeResponse.refusal:type_name -> pinfold.log.v1.TradeRefusal
+	15, // 12: pinfold.rewards.v1.GetOutcomeResponse.copies:type_name -> pinfold.log.v1.Copy
+	4,  // 13: pinfold.rewards.v1.GetOutcomeResponse.offer:type_name -> pinfold.rewards.v1.TradeOffer
+	0,  // 14: pinfold.rewards.v1.OwnershipService.GetEditions:input_type -> pinfold.rewards.v1.GetEditionsRequest
+	2,  // 15: pinfold.rewards.v1.OwnershipService.GetHoldings:input_type -> pinfold.rewards.v1.GetHoldingsRequest
+	5,  // 16: pinfold.rewards.v1.OwnershipService.CompareHoldings:input_type -> pinfold.rewards.v1.CompareHoldingsRequest
+	8,  // 17: pinfold.rewards.v1.OwnershipService.GetOutcome:input_type -> pinfold.rewards.v1.GetOutcomeRequest
+	1,  // 18: pinfold.rewards.v1.OwnershipService.GetEditions:output_type -> pinfold.rewards.v1.GetEditionsResponse
+	3,  // 19: pinfold.rewards.v1.OwnershipService.GetHoldings:output_type -> pinfold.rewards.v1.Holdings
+	6,  // 20: pinfold.rewards.v1.OwnershipService.CompareHoldings:output_type -> pinfold.rewards.v1.CompareHoldingsResponse
+	9,  // 21: pinfold.rewards.v1.OwnershipService.GetOutcome:output_type -> pinfold.rewards.v1.GetOutcomeResponse
+	18, // [18:22] is the sub-list for method output_type
+	14, // [14:18] is the sub-list for method input_type
+	14, // [14:14] is the sub-list for extension type_name
+	14, // [14:14] is the sub-list for extension extendee
+	0,  // [0:14] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_rewards_v1_ownership_proto_init() }
@@ -1228,7 +1265,7 @@ func file_pinfold_rewards_v1_ownership_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_rewards_v1_ownership_proto_rawDesc), len(file_pinfold_rewards_v1_ownership_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   13,
+			NumMessages:   14,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

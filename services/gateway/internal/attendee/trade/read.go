@@ -87,17 +87,29 @@ func (h *Handler) ListSpares(ctx context.Context, req *gatewayv1.ListSparesReque
 	if err != nil {
 		return nil, err
 	}
+	day, err := h.Today()
+	if err != nil {
+		return nil, err
+	}
+	early, err := h.early(ctx, h.Now())
+	if err != nil {
+		return nil, err
+	}
 	var all []*rewardsv1.Spares
 	var b gatewayv1.ListSparesResponse_builder
 	for at := 0; at == 0 || at < len(friends); at += friendsPerPage { // without friends, the call still returns the counts
 		compared, err := h.Services.Ownership.CompareHoldings(ctx, rewardsv1.CompareHoldingsRequest_builder{
 			Wearer: wearer.String(), Others: friends[at:min(at+friendsPerPage, len(friends))], MinSeq: max(req.GetMinSeq(), h.Editions.Seen()),
+			Day: int32(day),
 		}.Build())
 		if err != nil {
 			return nil, err
 		}
 		if all = append(all, compared.GetSpares()...); req.GetFriend() == "" {
 			b.Issued = compared.GetIssued()
+			if !early {
+				b.Pool = compared.GetPool()
+			}
 		}
 	}
 	slices.SortStableFunc(all, func(a, b *rewardsv1.Spares) int {

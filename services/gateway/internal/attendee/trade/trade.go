@@ -46,6 +46,19 @@ func (h *Handler) checkOpen(acted fact.UnixMilli) error {
 	})
 }
 
+// early reports whether t is before the opening of a paced event, which issues no limited copy until then.
+func (h *Handler) early(ctx context.Context, t fact.UnixMilli) (bool, error) {
+	var opens fact.UnixMilli
+	if err := h.Runner.Query(func(_ fact.Seq, r view.Reader) error {
+		opens, _ = gateway.Schedule(r)
+		return nil
+	}); err != nil || t >= opens {
+		return false, err
+	}
+	c, err := h.Editions.Read(ctx, fact.Seq(h.Editions.Seen()))
+	return err == nil && c.Pacing.On(), err
+}
+
 func (h *Handler) admit(ctx context.Context, acted fact.UnixMilli) (t trader, err error) {
 	token := gate.CallerOf(ctx).Token
 	t.wearer, t.order = token.Wearer, fact.Order{Session: token.Session}
@@ -94,6 +107,9 @@ func (h *Handler) OpenPack(ctx context.Context, req *gatewayv1.OpenPackRequest) 
 	}
 	command := fact.PackOpened{Wearer: t.wearer, Pack: req.GetPack(), Day: t.day, Order: t.order}
 	_, _ = rand.Read(command.Random[:]) // never fails
+	if command.Early, err = h.early(ctx, h.Now()); err != nil {
+		return nil, err
+	}
 	outcome, _, err := h.Editions.Submit(ctx, command)
 	return gatewayv1.OpenPackResponse_builder{Copies: outcome.GetCopies()}.Build(), err
 }

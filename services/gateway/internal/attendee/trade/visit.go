@@ -5,8 +5,11 @@ import (
 	"slices"
 	"strings"
 
+	"google.golang.org/grpc/codes"
+
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/rules"
+	"pinfold/internal/serve"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/core/editions"
 	"pinfold/services/gateway/internal/core/rpcerr"
@@ -25,6 +28,13 @@ func (h *Handler) VisitPlace(ctx context.Context, req *gatewayv1.VisitPlaceReque
 	place, err := h.findPlace(ctx, strings.ToLower(strings.ReplaceAll(strings.Join(strings.Fields(req.GetCode()), ""), "-", "")))
 	if err != nil {
 		return nil, err
+	}
+	switch early, err := h.early(ctx, now); {
+	case err != nil:
+		return nil, err
+	case early:
+		return nil, serve.ErrorTelling(map[string]string{"refusal": fact.TradeWrongDay.String(), "early": "true"}, codes.FailedPrecondition,
+			gatewayv1.Reason_REASON_TRADE_REFUSED, "trading: the event has not opened: scan the sign again after the opening")
 	}
 	visit := fact.PlaceVisited{Wearer: t.wearer, Edition: fact.EditionID(place), Order: t.order}
 	if visit.Day, err = h.dayOfVisit(ctx, visit.Edition, scanned, t.day); err != nil {
