@@ -30,6 +30,8 @@ type catalogue struct {
 	Gradients                                           map[string]gradient
 	Base, Inset, Team, TeamPicture                      part
 	Shapes, Metals, Palettes, Patterns, Motifs, Ribbons []part
+	// Exclusive lists the "shapes", "metals" and "motifs" that only trading pins have.
+	Exclusive map[string][]part
 	// Fields are the backgrounds of a team's initials.
 	Fields []part
 	// LetterSizes is the font size for initials of one, two, three and four letters.

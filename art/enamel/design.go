@@ -30,12 +30,24 @@ func (d *Design) choices() []choice {
 	}
 }
 
+// drawn returns the chosen part, which may be exclusive to trading pins, or a default in place of an unknown one.
+func (c choice) drawn() part {
+	if p := find(c.list, *c.id); p.ID != "" {
+		return p
+	}
+	if p := c.exclusive(); p.ID != "" {
+		return p
+	}
+	return pick(c.kind, c.list, "")
+}
+
 // Default returns the design for a wearer who has not chosen one. The design is derived from seed, which is normally the wearer's ID as
 // text. The result for a seed does not change when parts are added to the catalogue.
 func Default(seed string) Design { return Design{}.Complete(seed) }
 
 // Complete returns a copy of d with defaults filled in. If the shape, metal, palette, pattern or motif is empty or unknown, Complete takes
 // that part from Default(seed). The seed is normally the wearer's ID as text. Complete also clears an unknown ribbon.
+// Parts that only trading pins have count as unknown, so do not call Complete on a trading pin's design.
 func (d Design) Complete(seed string) Design {
 	for _, c := range d.choices() {
 		if find(c.list, *c.id).ID == "" {
@@ -46,7 +58,7 @@ func (d Design) Complete(seed string) Design {
 	return d
 }
 
-// Validate returns an error for the first part of d that is not in the catalogue. Empty parts are valid. Validate does not check
+// Validate returns an error for the first part of d that a wearer cannot choose. Empty parts are valid. Validate does not check
 // Background, because its valid values depend on the event.
 func (d Design) Validate() error {
 	for _, c := range append(d.choices(), choice{"ribbon", &d.Ribbon, parts().Ribbons}) {
@@ -72,11 +84,10 @@ func pick(kind string, list []part, seed string) part {
 //
 // SVG takes missing parts from Default(""). To use a wearer's own defaults instead, call [Design.Complete] first.
 func (d Design) SVG(picture []byte) []byte {
-	d = d.Complete("")
 	c, image := parts(), dataURL(picture)
 	stack := []part{c.Base}
 	for _, choice := range d.choices() {
-		stack = append(stack, find(choice.list, *choice.id))
+		stack = append(stack, choice.drawn())
 	}
 	stack = append(stack, find(c.Ribbons, d.Ribbon))
 	if image != "" {

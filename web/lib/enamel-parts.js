@@ -11,10 +11,12 @@
  * @typedef {{ line: [number, number, number, number], stops: { offset: number, colour: string }[] }} Gradient
  * @typedef {Record<"shapes" | "metals" | "palettes" | "patterns" | "motifs" | "ribbons" | "fields", Part[]>
  *     & Record<"base" | "inset" | "team" | "teamPicture", Definitions>
+ *     & { exclusive?: Record<string, Part[]> }
  *     & { defaults: Record<string, number>, gradients: Record<string, Gradient>, letterSizes: number[] }} Parts
  */
 
 const kinds = /** @type {const} */ (["shape", "metal", "palette", "pattern", "motif"]);
+const rareFrames = ["sunburst", "laurel", "jewel"], rareFinish = "prism";
 const timeoutMs = 30_000, utf8 = new TextEncoder();
 
 /** @type {Promise<Parts> | undefined} */
@@ -32,6 +34,9 @@ export const loadParts = () => loading ??= fetch("/web/pins.json", { signal: Abo
 /** @param {Part[]} list @param {string | undefined} id */
 const find = (list, id) => list.find(part => part.id === id);
 
+/** Finds a part, including those that only trading pins have. @param {Parts} parts @param {typeof kinds[number]} kind @param {string | undefined} id */
+export const findPart = (parts, kind, id) => find(parts[`${kind}s`], id) ?? find(parts.exclusive?.[`${kind}s`] ?? [], id);
+
 /** Returns the default part of a kind: FNV-1a, then MurmurHash3's finaliser. @param {Parts} parts @param {typeof kinds[number] | "field"} kind @param {string} seed */
 function pick(parts, kind, seed) {
 	let h = 0x811c9dc5;
@@ -42,7 +47,7 @@ function pick(parts, kind, seed) {
 }
 
 /**
- * Replaces empty and unknown parts with those of the default design. The result has a background and a ribbon only if they are set.
+ * Replaces empty, unknown and exclusive parts with those of the default design. The result has a background and a ribbon only if they are set.
  * @param {Parts} parts @param {Partial<Design> | undefined} design @param {string} [seed] the wearer id @returns {Design}
  */
 export function completeDesign(parts, design, seed = "") {
@@ -57,6 +62,18 @@ export const randomDesign = parts => completeDesign(parts, Object.fromEntries(ki
 	return [kind, list[Math.floor(Math.random() * list.length)].id];
 })));
 
+/** Gives a trading pin's design a rare frame and finish, like Design.Rare in Go. @param {Partial<Design>} [design] @returns {Partial<Design>} */
+export function rareDesign(design = {}) {
+	const { shape = "", motif = "" } = design;
+	return { ...design, shape: rareFrames.includes(shape) ? shape : rareFrames[motif.length % rareFrames.length], metal: rareFinish };
+}
+
+/** Replaces a rare frame and finish with ordinary ones, like Design.Common in Go. @param {Partial<Design>} [design] @returns {Partial<Design>} */
+export function commonDesign(design = {}) {
+	const { shape = "", metal = "" } = design;
+	return { ...design, shape: rareFrames.includes(shape) ? "circle" : shape, metal: metal === rareFinish ? "silver" : metal };
+}
+
 /**
  * Returns the parts of a pin, in the order in which they are combined.
  * @param {Parts} parts @param {Pin} pin @param {boolean} hasPicture @returns {Definitions[]}
@@ -64,8 +81,8 @@ export const randomDesign = parts => completeDesign(parts, Object.fromEntries(ki
 export function stackOf(parts, { design, wearer, team, medal }, hasPicture) {
 	if (medal) return [parts.base, find(parts.ribbons, medal) ?? {}, { groups: { pin: [{ use: "medal" }] } }];
 	if (team) return [parts.base, pick(parts, "palette", team.id), pick(parts, "field", team.id), parts.team, hasPicture ? parts.teamPicture : {}];
-	const ids = completeDesign(parts, design, wearer);
-	return [parts.base, ...kinds.map(kind => find(parts[`${kind}s`], ids[kind]) ?? {}), find(parts.ribbons, ids.ribbon) ?? {}, hasPicture ? parts.inset : {}];
+	const chosen = kinds.map(kind => findPart(parts, kind, design?.[kind]) ?? pick(parts, kind, wearer ?? ""));
+	return [parts.base, ...chosen, find(parts.ribbons, design?.ribbon) ?? {}, hasPicture ? parts.inset : {}];
 }
 
 /** Returns up to four letters, each with its combining marks, that stand for a team's name. @param {string} name @returns {string[]} */

@@ -5,7 +5,7 @@ import { paint } from "./enamel-paint.js";
 import { loadParts } from "./enamel-parts.js";
 import { pictureIn } from "./enamel-picture.js";
 
-export { completeDesign, loadParts, randomDesign } from "./enamel-parts.js";
+export { commonDesign, completeDesign, findPart, loadParts, randomDesign, rareDesign } from "./enamel-parts.js";
 
 /** @typedef {import("./enamel-parts.js").Design} Design */
 /** @typedef {import("./enamel-parts.js").Part} Part */
