@@ -20,6 +20,9 @@ type market struct {
 	offers  []*trading.Offer
 	trades  []trading.Offer
 	parted  map[[2]fact.WearerID]bool
+	started map[uint32][]fact.Day // the days of the earned packs in each series without dates
+
+	receipts []fact.Fact // of the current step
 }
 
 type collector struct {
@@ -32,7 +35,10 @@ type collector struct {
 }
 
 func newMarket() *market {
-	return &market{owners: map[fact.Copy]fact.WearerID{}, people: map[fact.WearerID]*collector{}, parted: map[[2]fact.WearerID]bool{}}
+	return &market{
+		owners: map[fact.Copy]fact.WearerID{}, people: map[fact.WearerID]*collector{}, parted: map[[2]fact.WearerID]bool{},
+		started: map[uint32][]fact.Day{},
+	}
 }
 
 func (m *market) person(w fact.WearerID) *collector {
@@ -92,6 +98,19 @@ func end(offers []*trading.Offer, ending fact.OfferEnding) (derived []fact.Fact)
 }
 
 func (m *market) step(seq fact.Seq, f fact.Fact) []fact.Fact {
+	m.receipts = nil
+	derived := m.apply(seq, f)
+	return append(derived, m.receipts...)
+}
+
+func (m *market) give(c fact.Copy, w fact.WearerID) {
+	m.owners[c] = w
+	if e := m.edition(c.Edition); e.Limit != 0 && e.Appearance != (fact.Appearance{}) {
+		m.receipts = append(m.receipts, fact.CopyReceived{Wearer: w, Copy: c, Limit: e.Limit, Appearance: e.Appearance})
+	}
+}
+
+func (m *market) apply(seq fact.Seq, f fact.Fact) []fact.Fact {
 	switch f := f.(type) {
 	case fact.FriendshipFormed:
 		m.befriend(f.Lo, f.Hi, true)
@@ -138,7 +157,7 @@ func (m *market) befriend(a, b fact.WearerID, formed bool) {
 
 func (m *market) adopt(seq fact.Seq, f fact.EditionsAdopted) []fact.Fact {
 	next := f.Editions
-	if m.adopted != 0 && next.Off == m.rules.Off && next.Packs == m.rules.Packs && slices.Equal(next.List, m.rules.List) {
+	if m.adopted != 0 && next.Off == m.rules.Off && next.Packs == m.rules.Packs && next.Pacing == m.rules.Pacing && slices.Equal(next.List, m.rules.List) {
 		return []fact.Fact{fact.TradeRefused{Refusal: fact.TradeRepeated}}
 	}
 	if f.After != m.adopted {
@@ -179,11 +198,57 @@ func inDays(e fact.Edition, day fact.Day) bool { return e.First <= day && day <=
 // tickets lists each edition that a pack can contain, as often as its weight.
 func (m *market) tickets(day fact.Day) (list []fact.Edition) {
 	for _, e := range m.rules.List {
-		if inDays(e, day) && !m.soldOut(e) {
+		if inDays(e, day) && !m.soldOut(e) && (e.Limit == 0 || m.rules.Pacing.Attendees == 0) {
 			list = append(list, slices.Repeat([]fact.Edition{e}, int(e.Weight))...)
 		}
 	}
 	return list
+}
+
+// pooled lists the editions that paced packs draw from the pool.
+func (m *market) pooled(day fact.Day) []fact.Edition {
+	return slices.DeleteFunc(slices.Clone(m.rules.List), func(e fact.Edition) bool {
+		return m.rules.Pacing.Attendees == 0 || e.Limit == 0 || e.Weight == 0 || !inDays(e, day)
+	})
+}
+
+// pool lists an edition once for each copy that is not issued, and whose day has come.
+func (m *market) pool(day fact.Day) (list []fact.Edition) {
+	pacing := m.rules.Pacing
+	for _, e := range m.pooled(day) {
+		days := []fact.Day{cmp.Or(max(e.First, pacing.First), slices.Min(append([]fact.Day{day}, m.started[e.Series]...)))}
+		for next := days[0] + 1; len(days) < 3 && next <= cmp.Or(e.Last, next) && next <= cmp.Or(pacing.Last, next); next++ {
+			days = append(days, next)
+		}
+		parts := uint32(len(days))
+		for number := m.count(e.ID).Issued + 1; number <= e.Limit; number++ {
+			if days[(number*parts-uint32(e.ID)%parts-1)/e.Limit] <= day {
+				list = append(list, e)
+			}
+		}
+	}
+	return list
+}
+
+// rare returns the edition that a pack draws from the pool, or the zero edition.
+func (m *market) rare(f fact.PackOpened) fact.Edition {
+	if m.rules.Pacing.Attendees == 0 || f.Pack == 1 || f.Early {
+		return fact.Edition{}
+	}
+	for _, e := range m.pooled(f.Day) {
+		if e.First == 0 && m.rules.Pacing.First == 0 {
+			m.started[e.Series] = append(m.started[e.Series], f.Day)
+		}
+	}
+	var tickets []fact.Edition
+	for _, e := range m.pool(f.Day) {
+		tickets = append(tickets, e, e)
+	}
+	for len(tickets) < int(m.rules.Pacing.Attendees*m.rules.Packs.PerDay) {
+		tickets = append(tickets, fact.Edition{})
+	}
+	sum := sha256.Sum256(slices.Concat(f.Random[:], []byte{255}))
+	return tickets[binary.BigEndian.Uint64(sum[:8])%uint64(len(tickets))]
 }
 
 // openedOn returns the packs that count against the limit of a day.
@@ -196,7 +261,7 @@ func (p *collector) openedOn(day fact.Day) uint32 {
 
 func (m *market) issue(w fact.WearerID, e fact.Edition) fact.Fact {
 	c := fact.Copy{Edition: e.ID, Number: m.count(e.ID).Issued + 1}
-	m.owners[c] = w
+	m.give(c, w)
 	return fact.CopyIssued{Wearer: w, Copy: c, Series: e.Series, Limit: e.Limit}
 }
 
@@ -216,8 +281,11 @@ func (m *market) openPack(f fact.PackOpened) (derived []fact.Fact) {
 	} else {
 		p.opened = append(p.opened, p.opened[opened-1])
 	}
+	rare := m.rare(f)
 	for i := range m.rules.Packs.Size {
-		if tickets := m.tickets(f.Day); len(tickets) > 0 {
+		if rare.ID != 0 && i+1 == m.rules.Packs.Size {
+			derived = append(derived, m.issue(f.Wearer, rare))
+		} else if tickets := m.tickets(f.Day); len(tickets) > 0 {
 			sum := sha256.Sum256(slices.Concat(f.Random[:], []byte{byte(i)}))
 			derived = append(derived, m.issue(f.Wearer, tickets[binary.BigEndian.Uint64(sum[:8])%uint64(len(tickets))]))
 		}
@@ -283,8 +351,9 @@ func (m *market) answer(f fact.OfferAnswered) []fact.Fact {
 		return end(m.offers[i:i+1], map[fact.WearerID]fact.OfferEnding{o.To: fact.OfferDeclined, o.From: fact.OfferWithdrawn}[f.Wearer])
 	}
 	o.Accepted, o.Returned = true, returned
-	if m.owners[o.Copy], m.trades = o.To, append(m.trades, *o); o.Wanted != 0 {
-		m.owners[returned] = o.From
+	m.give(o.Copy, o.To)
+	if m.trades = append(m.trades, *o); o.Wanted != 0 {
+		m.give(returned, o.From)
 	}
 	derived := []fact.Fact{fact.CopiesTraded{Offer: o.ID, From: o.From, To: o.To, Given: o.Copy, Returned: returned}}
 	for _, moved := range []fact.Copy{o.Copy, returned} {

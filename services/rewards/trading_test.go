@@ -17,7 +17,7 @@ import (
 	"pinfold/services/rewards/trading"
 )
 
-var tradingSeeds = flag.Uint64("trading-seeds", 12, "number of logs in TestTradingModel")
+var tradingSeeds = flag.Uint64("trading-seeds", 24, "number of logs in TestTradingModel")
 
 const firstDay fact.Day = 18831
 
@@ -25,7 +25,8 @@ const firstDay fact.Day = 18831
 type dealer struct {
 	*rand.Rand
 	*market
-	day fact.Day
+	day   fact.Day
+	paces bool // whether adoptions may have pacing and appearances
 }
 
 func pick[T any](d *dealer, list ...T) (v T) {
@@ -50,11 +51,17 @@ func (d *dealer) newEdition(id fact.EditionID) fact.Edition {
 	if e.Series = uint32(d.IntN(3)); e.Series != 0 {
 		e.Weight = uint32(d.IntN(4))
 	}
+	if d.paces {
+		e.Appearance.Art[0] = byte(d.IntN(4))
+	}
 	return e
 }
 
 func (d *dealer) adoption() fact.Fact {
 	next := fact.Editions{Off: d.IntN(8) == 0, Packs: fact.Packs{Size: 1 + d.Uint32N(3), Waiting: 1 + d.Uint32N(3), PerDay: 1 + d.Uint32N(2)}}
+	if d.paces && d.IntN(6) > 0 {
+		next.Pacing = fact.Pacing{Attendees: 1 + d.Uint32N(8), First: pick(d, 0, 0, d.day-1, d.day, d.day+1), Last: pick(d, 0, d.day+1, d.day+4)}
+	}
 	changed := d.anyEdition()
 	for id := fact.EditionID(1); id <= 7; id++ {
 		old, fresh := d.edition(id), d.newEdition(id)
@@ -90,7 +97,7 @@ func (d *dealer) next() fact.Fact {
 	case n < 95:
 		d.day += mostly[fact.Day](d, 0, 1, 1, 1, -1, -2, -3)
 		next := uint32(len(d.person(a).opened)) + 1
-		f := fact.PackOpened{Wearer: a, Pack: mostly(d, next, 0, 1, next-1, next+1), Day: d.day}
+		f := fact.PackOpened{Wearer: a, Pack: mostly(d, next, 0, 1, next-1, next+1), Day: d.day, Early: d.paces && d.IntN(8) == 0}
 		for i := range f.Random {
 			f.Random[i] = byte(d.Uint32())
 		}
@@ -119,7 +126,7 @@ func (d *dealer) next() fact.Fact {
 // TestTradingModel folds seeded facts, and compares the derived facts and every query with the model.
 func TestTradingModel(t *testing.T) {
 	t.Parallel()
-	seen := map[string]bool{}
+	seen, fromPool := map[string]bool{}, 0
 	for i := range *tradingSeeds {
 		w, seed := newWorld(t), testseed.Default()*1000+i
 		if i%12 == 0 {
@@ -130,7 +137,7 @@ func TestTradingModel(t *testing.T) {
 			t.Cleanup(func() { _ = bolt.Close() })
 			w.view = bolt
 		}
-		d := &dealer{Rand: rand.New(rand.NewPCG(seed, 0)), market: newMarket(), day: firstDay}
+		d := &dealer{Rand: rand.New(rand.NewPCG(seed, 0)), market: newMarket(), day: firstDay, paces: i%2 == 0}
 		for step := range 400 {
 			f := d.next()
 			seq, got := w.fold(f)
@@ -146,6 +153,10 @@ func TestTradingModel(t *testing.T) {
 				switch f := f.(type) {
 				case fact.TradeRefused:
 					seen[f.Refusal.String()] = true
+				case fact.CopyIssued:
+					if d.rules.Pacing.On() && f.Series != 0 && f.Limit != 0 {
+						fromPool++
+					}
 				case fact.OfferEnded:
 					seen["ending "+f.Ending.String()] = true
 				}
@@ -160,6 +171,9 @@ func TestTradingModel(t *testing.T) {
 				t.Fatalf("seed %d, after fact %d: %T%+v", seed, seq, f, f)
 			}
 		}
+	}
+	if fromPool == 0 {
+		t.Error("no pack drew from the pool")
 	}
 	if len(seen) != int(fact.TradeHasCopies)-1+int(fact.OfferNotFriends) {
 		t.Errorf("got %v, want every ending, and every refusal but TOO_MANY_OFFERS", seen)
@@ -200,6 +214,15 @@ func (d *dealer) compare(t *testing.T, r kv.Reader) {
 	}
 	editions, adopted := trading.InForce(r)
 	same("rules", []any{editions, adopted}, []any{d.rules, d.adopted})
+	for day := d.day - 1; day <= d.day+3; day++ {
+		var pool []fact.Edition
+		for _, share := range trading.Pool(r, editions.List, day) {
+			pool = append(pool, slices.Repeat([]fact.Edition{share.Edition}, int(share.Copies))...)
+		}
+		if want := d.pool(day); !slices.Equal(pool, want) {
+			t.Errorf("pool on %v:\ngot  %+v\nwant %+v", day, pool, want)
+		}
+	}
 	for _, e := range d.rules.List {
 		same("count", trading.CountOf(r, e.ID), d.count(e.ID))
 	}

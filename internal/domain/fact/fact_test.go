@@ -51,7 +51,7 @@ func TestFamily(t *testing.T) {
 		"step":       {fact.StepsReported{}},
 		"wearer":     {fact.BackgroundChosen{}, fact.AwardRevoked{}, fact.EditionsAdopted{}, fact.PackOpened{}, fact.PlaceVisited{}, fact.CopyOffered{}, fact.OfferAnswered{}},
 		"friendship": {fact.FriendshipFormed{}, fact.FriendshipEnded{}, fact.HalfRefused{}},
-		"award":      {fact.BackgroundUnlocked{}, fact.MedalAwarded{}, fact.CopyIssued{}, fact.CopiesTraded{}, fact.OfferEnded{}, fact.TradeRefused{}},
+		"award":      {fact.BackgroundUnlocked{}, fact.MedalAwarded{}, fact.CopyIssued{}, fact.CopyReceived{}, fact.CopiesTraded{}, fact.OfferEnded{}, fact.TradeRefused{}},
 		"goal":       {fact.StepGoalReached{}},
 	} {
 		for _, f := range facts {

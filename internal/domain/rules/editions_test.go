@@ -31,6 +31,28 @@ func TestDefaultEditions(t *testing.T) {
 	}
 }
 
+func TestPacedEditions(t *testing.T) {
+	evening := func(month time.Month, day int) fact.UnixMilli { // 19:00 in Tokyo
+		return fact.UnixMilli(time.Date(2027, month, day, 10, 0, 0, 0, time.UTC).UnixMilli())
+	}
+	r := rules.Tokyo2020()
+	r.Opens = evening(1, 12)
+	for length, perDay := range map[time.Duration]uint32{3 * time.Hour: 6, 7 * time.Hour: 6, 27 * time.Hour: 3} {
+		r.Closes = r.Opens.Add(length)
+		if e := rules.PacedEditions(rules.PacingFor(r, 20)); e.Packs.PerDay != perDay || len(e.List) != 12 || rules.CheckEditions(e) != nil {
+			t.Errorf("%v: got %+v, want one series and %d packs a day", length, e, perDay)
+		}
+	}
+	r.Closes = evening(12, 12)
+	for month := time.January; month <= time.December; month++ {
+		day := rules.DayAt(r.Zone, evening(month, 12))
+		issued := slices.DeleteFunc(rules.PacedEditions(rules.PacingFor(r, 20)).List, func(e fact.Edition) bool { return !e.IssuedOn(day) })
+		if len(issued) != 12 || issued[0].Series != uint32(month) {
+			t.Errorf("a monthly meetup in %v: got %v, want series %d", month, issued, month)
+		}
+	}
+}
+
 func TestDefaultSeries(t *testing.T) {
 	for attendees, limit := range map[uint32]uint32{0: 1, 19: 1, 400: 40, 1 << 31: rules.MaxCopies} {
 		for i, got := range rules.DefaultSeries(2, attendees, 5, 7) {
@@ -48,6 +70,8 @@ func TestDefaultSeries(t *testing.T) {
 func TestCheckEditions(t *testing.T) {
 	for want, change := range map[string]func(*fact.Editions){
 		"<nil>":                      func(e *fact.Editions) { e.Packs, e.List[0].Last = fact.Packs{Size: 9, Waiting: 99, PerDay: 99}, 5 },
+		"pacing: 0 attendees":        func(e *fact.Editions) { e.Pacing.First = 5 },
+		"pacing: 9 attendees":        func(e *fact.Editions) { e.Pacing = fact.Pacing{Attendees: 9, First: 5, Last: 4} },
 		"pack size: 0":               func(e *fact.Editions) { e.Packs.Size = 0 },
 		"pack size: 10":              func(e *fact.Editions) { e.Packs.Size = 10 },
 		"waiting packs: 0":           func(e *fact.Editions) { e.Packs.Waiting = 0 },

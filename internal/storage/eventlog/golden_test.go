@@ -126,6 +126,7 @@ func tradingFacts() []goldenFact {
 	lo, hi := pattern[fact.WearerID](0x10), pattern[fact.WearerID](0x20)
 	by := fact.Order{Session: pattern[fact.SessionID](0xc0), Operator: "desk-3"}
 	rare, common := fact.Copy{Edition: 110, Number: 17}, fact.Copy{Edition: math.MaxUint32, Number: math.MaxUint32}
+	appearance := fact.Appearance{Name: pattern[[32]byte](0x20), Art: pattern[[32]byte](0x40)}
 	editions := fact.Editions{Packs: fact.Packs{Size: 3, Waiting: 4, PerDay: 5}, List: []fact.Edition{
 		{ID: 1_000_001}, {ID: 110, Series: 1, Limit: 40, Weight: 2, First: 18831, Last: 18833},
 	}}
@@ -140,6 +141,12 @@ func tradingFacts() []goldenFact {
 		reported("OfferAnswered, declined", fact.OfferAnswered{Wearer: hi, Offer: math.MaxUint64}),
 		derived("CopyIssued", fact.CopyIssued{Wearer: lo, Copy: rare, Series: 1, Limit: 40}, 1_000_009, 2, 3),
 		derived("CopyIssued, by an open place", fact.CopyIssued{Wearer: hi, Copy: common}, 1_000_009, 0, 1),
+		reported("EditionsAdopted, paced", fact.EditionsAdopted{Editions: fact.Editions{
+			Packs: editions.Packs, Pacing: fact.Pacing{Attendees: 400, First: 18831, Last: 18833},
+			List: []fact.Edition{{ID: 110, Series: 1, Limit: 40, Weight: 2, Appearance: appearance}},
+		}}),
+		reported("PackOpened, early", fact.PackOpened{Wearer: lo, Pack: 2, Day: 18830, Random: pattern[[16]byte](0x70), Early: true}),
+		derived("CopyReceived", fact.CopyReceived{Wearer: lo, Copy: rare, Limit: 40, Appearance: appearance}, 1_000_009, 3, 4),
 		derived("CopiesTraded", fact.CopiesTraded{Offer: 1_000_008, From: lo, To: hi, Given: rare, Returned: common}, 1_000_010, 0, 2),
 		derived("CopiesTraded, a gift", fact.CopiesTraded{Offer: 1_000_008, From: hi, To: lo, Given: common}, 1_000_010, 0, 1),
 		derived("TradeRefused, an adoption", fact.TradeRefused{Edition: 110, Refusal: fact.TradeHasCopies}, 1_000_011, 0, 1),
