@@ -213,8 +213,8 @@ power-cuts: ## Cut each kind of batch at every position on a real store, then re
 restore: ## Back up with missing disks, and restore a lost log and a lost cluster
 	$(RUN) 'TestBackup|TestRestore' -tags long -timeout 15m ./cmd/test/fault
 
-upgrade: build/pinfold-571d9c1 ## Do rolling upgrades under load: to a build with a new fact type, and from the last release without trading
-	$(RUN) TestUpgrade -tags long -timeout 10m ./cmd/test/fault -before-trading $(CURDIR)/$<
+upgrade: build/pinfold-571d9c1 build/pinfold-7c49fcf ## Do rolling upgrades under load: to a build with a new fact type, and from the last releases without trading and without pacing
+	$(RUN) TestUpgrade -tags long -timeout 10m ./cmd/test/fault -before-trading $(CURDIR)/$< -before-pacing $(CURDIR)/build/pinfold-7c49fcf
 
 attack: ## Run each known attack on a local gateway (ATTACK) while two people tap
 	$(RUN) TestAttack -tags long -timeout 30m ./cmd/test/fault -attack $(ATTACK)
