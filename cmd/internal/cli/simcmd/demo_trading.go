@@ -22,8 +22,8 @@ To collect a place pin, open the link on its sign:
 // answerDelay lets the visitor see their offer before a friend answers it.
 const answerDelay = time.Second
 
-// demoAttendees returns the --trading of a demo. It is higher than the attendance, so that the crowd leaves rare pins for the visitor.
-func demoAttendees(people int) int { return 3 * (people + 100) }
+// demoAttendees returns the --trading of a demo. That is its attendance: the crowd, the showcase and the sample guests.
+func demoAttendees(people int) int { return people + showcaseFriends + sampleGuests }
 
 // addPlaces adds two places unless the event has some, and returns the code on the first sign. The code is empty if trading is off.
 func addPlaces(ctx context.Context, organiser *client.Operator) (string, error) {
