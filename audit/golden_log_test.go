@@ -27,6 +27,7 @@ var goldenLogs = []struct {
 	{"testdata/golden-log-2", 22, nil},             // times that are corrected, marks of all pins, a restore
 	{"testdata/golden-log-3", 22, fact.Refusals()}, // also an opening and a closing, eras, what comes again after an ending
 	{"testdata/golden-log-4", 31, fact.Refusals()}, // also trading
+	{"testdata/golden-log-5", 32, fact.Refusals()}, // also pacing and appearances
 }
 
 var makeLog = flag.Bool("make-golden-log", false, "make the last golden log, if it is not there")
@@ -93,6 +94,12 @@ func testGoldenLog(t *testing.T, name string, want []fact.Fact, refusals []fact.
 	if err != nil {
 		t.Fatal(err)
 	}
+	if report.Trading != nil && report.Rarity == nil { // the report was recorded before that field existed
+		if r := got.Rarity; len(r.Changes) != 1 || r.Changes[0].Kind != audit.RarityRestore || r.Unrecorded != 2 {
+			t.Errorf("got %+v, want the restore, and two editions without an appearance", r)
+		}
+		got.Rarity = nil
+	}
 	gotText, _ := json.Marshal(got)
 	wantText, _ := json.Marshal(report)
 	if !bytes.Equal(gotText, wantText) || got.Verdict != audit.Clean {
@@ -133,6 +140,7 @@ var everyFact = []fact.Fact{
 	fact.CopiesTraded{},
 	fact.OfferEnded{},
 	fact.TradeRefused{},
+	fact.CopyReceived{},
 }
 
 // makeGoldenLog makes the golden log where there is none.
@@ -164,7 +172,9 @@ func makeGoldenLog(t *testing.T, name string) {
 	w.now += 15 * 24 * 60 * 60 * 1000
 	w.add(fact.TimePassed{Time: w.now})
 	w.doors(changed)
-	openMarket(w).play()
+	m := openMarket(w)
+	m.play()
+	pacedMarket(w, m.adopted).playPaced()
 
 	kept := w.messages()
 	w.add(fact.Restored{Epoch: 2, Kept: fact.Seq(len(kept)), Root: rootOf(t, kept), Operator: by.Operator})

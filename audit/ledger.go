@@ -22,7 +22,7 @@ type TradingTotals struct {
 const (
 	ledgerFriends     = "friends"     // two wearers -> the time until which they count as friends
 	ledgerErased      = "erased"      // wearer -> the sequence of the erasure
-	ledgerAdoptions   = "adoptions"   // sequence -> the payload of an EditionsAdopted
+	ledgerPending     = "pending"     // sequence -> the payload of an EditionsAdopted or a Restored
 	ledgerOffers      = "offers"      // sequence -> terms, until the offer ends
 	ledgerAcceptances = "acceptances" // sequence -> acceptance
 	ledgerIssued      = "issued"      // edition -> its highest number
@@ -55,8 +55,9 @@ type ledger struct {
 	out   *findings
 	days  dayCheck
 
-	totals   *TradingTotals // nil until the first EditionsAdopted
-	pending  []fact.Seq     // adoptions that may still be refused
+	totals   *TradingTotals     // nil until the first EditionsAdopted
+	pending  []eventlog.Message // restores, and adoptions that may still be refused, without their payloads
+	rarity   *rarityLog
 	editions map[fact.EditionID]fact.Edition
 }
 
@@ -76,12 +77,12 @@ func (l *ledger) run(runs <-chan *run) error {
 	return nil
 }
 
-// end checks the last adoptions, unless their refusals may be outstanding.
-func (l *ledger) end(unfinished bool) error {
-	if unfinished {
+// end checks the last adoptions, up to the cause of the first award that is outstanding. A later one may still be refused.
+func (l *ledger) end(outstanding fact.Seq) error {
+	if l.totals == nil {
 		return nil
 	}
-	return l.update(func() { l.adoptBefore(math.MaxUint64) })
+	return l.update(func() { l.adoptBefore(outstanding) })
 }
 
 func (l *ledger) update(f func()) error {
@@ -112,8 +113,9 @@ func (l *ledger) enter(e fact.Entry, payload []byte) {
 		if l.totals == nil {
 			l.totals = &TradingTotals{}
 		}
-		l.pending = append(l.pending, e.Seq)
-		l.tx.Put(ledgerAdoptions, encoded(e.Seq), payload)
+		l.postpone(e, payload)
+	case fact.Restored:
+		l.postpone(e, payload)
 	case fact.CopyOffered:
 		l.put(ledgerOffers, e.Seq, terms{f.Wearer, f.Friend, f.Copy, f.Wanted})
 	case fact.OfferAnswered:
@@ -124,7 +126,7 @@ func (l *ledger) enter(e fact.Entry, payload []byte) {
 			l.put(ledgerAcceptances, e.Seq, acceptance{f.Offer, f.Wearer, friends})
 		}
 	case fact.TradeRefused:
-		l.tx.Delete(ledgerAdoptions, encoded(e.Derivation.Cause))
+		l.tx.Delete(ledgerPending, encoded(e.Derivation.Cause))
 		l.tx.Delete(ledgerOffers, encoded(e.Derivation.Cause))
 	case fact.OfferEnded:
 		l.tx.Delete(ledgerOffers, encoded(f.Offer))
@@ -132,32 +134,53 @@ func (l *ledger) enter(e fact.Entry, payload []byte) {
 		l.issue(e, f)
 	case fact.CopiesTraded:
 		l.trade(e, f)
+	case fact.CopyReceived:
+		l.receive(e, f)
 	}
 }
 
-// adoptBefore puts into force the adoptions before a cause that were not refused.
+// adoptBefore applies the restores before a cause, and the adoptions that were not refused.
 func (l *ledger) adoptBefore(cause fact.Seq) {
-	for ; len(l.pending) > 0 && l.pending[0] < cause; l.pending = l.pending[1:] {
-		record, _ := eventlog.Decode(fact.Wearer, l.tx.Get(ledgerAdoptions, encoded(l.pending[0])))
-		adopted, ok := record.Fact.(fact.EditionsAdopted)
-		if !ok {
-			continue
+	for ; len(l.pending) > 0 && l.pending[0].Seq < cause; l.pending = l.pending[1:] {
+		m := l.pending[0]
+		record, _ := eventlog.Decode(m.Family, l.tx.Get(ledgerPending, encoded(m.Seq)))
+		change := RarityChange{Seq: m.Seq, Stored: m.Stored.String()}
+		switch f := record.Fact.(type) {
+		case fact.Restored:
+			l.rarity.restore(change, f)
+		case fact.EditionsAdopted:
+			l.adopt(m.Seq, byID(f.Editions.List))
+			l.rarity.adopt(change, f)
 		}
-		next := map[fact.EditionID]fact.Edition{}
-		for _, e := range adopted.Editions.List {
-			next[e.ID] = e
-		}
-		for id, was := range l.editions {
-			is, kept := next[id]
-			if issued := l.issued(id); issued > 0 && (!kept || capacity(is) > capacity(was) || capacity(is) < issued) {
-				found := "its removal"
-				if kept {
-					found = describeLimit(is.Limit)
-				}
-				l.out.add(l.pending[0], LimitChanged, fmt.Sprintf("edition %d, which has %d copies, to keep or lower %s", id, issued, describeLimit(was.Limit)), found)
+	}
+}
+
+// postpone stores a fact until the derived facts of earlier causes have passed.
+func (l *ledger) postpone(e fact.Entry, payload []byte) {
+	l.pending = append(l.pending, eventlog.Message{Seq: e.Seq, Stored: e.Stored, Family: e.Fact.Family()})
+	l.tx.Put(ledgerPending, encoded(e.Seq), payload)
+}
+
+func (l *ledger) adopt(seq fact.Seq, next map[fact.EditionID]fact.Edition) {
+	for id, was := range l.editions {
+		is, kept := next[id]
+		if issued := l.issued(id); issued > 0 && (!kept || capacity(is) > capacity(was) || capacity(is) < issued) {
+			found := "its removal"
+			if kept {
+				found = describeLimit(is.Limit)
 			}
+			l.out.add(seq, LimitChanged, fmt.Sprintf("edition %d, which has %d copies, to keep or lower %s", id, issued, describeLimit(was.Limit)), found)
 		}
-		l.editions = next
+	}
+	l.editions = next
+}
+
+// receive checks the fact that a certificate proves.
+func (l *ledger) receive(e fact.Entry, f fact.CopyReceived) {
+	edition := l.editions[f.Copy.Edition]
+	want := fact.CopyReceived{Copy: f.Copy, Limit: edition.Limit, Appearance: edition.Appearance}
+	if !l.get(ledgerOwners, f.Copy, &want.Wearer) || f != want {
+		l.out.add(e.Seq, CopyDuplicated, fmt.Sprintf("a receipt with the owner, limit and appearance of copy %v", f.Copy), describe(f))
 	}
 }
 
@@ -182,6 +205,7 @@ func (l *ledger) issue(e fact.Entry, f fact.CopyIssued) {
 			l.out.add(e.Seq, CopyLost, fmt.Sprintf("the issue of copy %v", fact.Copy{Edition: c.Edition, Number: highest + 1}), fmt.Sprintf("a jump to copy %v", c))
 		}
 		l.put(ledgerIssued, c.Edition, c.Number)
+		l.rarity.issue(edition)
 	}
 	l.give(e, c, f.Wearer)
 }

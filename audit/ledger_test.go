@@ -85,7 +85,7 @@ func (m *market) play() {
 	m.add(fact.WearerErased{Wearer: m.cleo})
 	off := marketEditions()
 	off.Off = true
-	m.add(fact.EditionsAdopted{Editions: off, After: m.adopted})
+	m.adopted = m.add(fact.EditionsAdopted{Editions: off, After: m.adopted})
 	m.visit(m.ben)
 }
 
@@ -137,6 +137,12 @@ func TestPlantedCopies(t *testing.T) {
 		forge func(m *market) []eventlog.Message
 	}{
 		{"issued twice", audit.CopyDuplicated, "900/1", func(m *market) []eventlog.Message { return m.forge(0, issue(m.ben, 1)) }},
+		{"a receipt for someone else", audit.CopyDuplicated, "900/1", func(m *market) []eventlog.Message {
+			return m.forge(0, fact.CopyReceived{Wearer: m.ben, Copy: placeCopy(1), Limit: 2})
+		}},
+		{"a receipt with a lower limit", audit.CopyDuplicated, "900/1", func(m *market) []eventlog.Message {
+			return m.forge(0, fact.CopyReceived{Wearer: m.ana, Copy: placeCopy(1), Limit: 1})
+		}},
 		{"given to two friends", audit.CopyDuplicated, "900/1", func(m *market) []eventlog.Message {
 			m.accept(m.ben, m.offer(m.ana, m.ben, 0))
 			return gift(m, m.ana, m.cleo, m.cleo, placeCopy(1), 0)

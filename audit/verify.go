@@ -48,6 +48,8 @@ type Report struct {
 	Backgrounds uint64 `json:"backgrounds"` // number of BackgroundUnlocked facts
 	// Trading is nil unless the log has adopted editions.
 	Trading *TradingTotals `json:"trading,omitempty"`
+	// Rarity is nil if Trading is.
+	Rarity *Rarity `json:"rarity,omitempty"`
 	// RulesAdopted is the number of times that rules were adopted. It is 1 if the rules never changed.
 	RulesAdopted uint64 `json:"rules_adopted"`
 	// Size and Root are the values that a checkpoint of this log would contain: the number of facts read and the root of their Merkle tree.
@@ -246,7 +248,7 @@ func newVerifier(games string, o Options, viewDir string) (*verifier, error) {
 		v.close()
 		return nil, err
 	}
-	v.tap, v.ledger = v.folds[0], ledger{store: scratch, out: &v.out}
+	v.tap, v.ledger = v.folds[0], ledger{store: scratch, out: &v.out, rarity: newRarityLog()}
 	return v, nil
 }
 
@@ -586,8 +588,12 @@ func (v *verifier) end(cut bool) error {
 	if v.RequireCosigned && !cut {
 		v.cosigned.require(v.kept.last, &v.out)
 	}
+	unanswered := v.last + 1
 	for _, f := range v.folds {
 		missing, outstanding := f.missing(v.Unfinished || cut)
+		if outstanding > 0 && f.core.Derives() == fact.Award {
+			unanswered = f.queue[0].Derivation.Cause
+		}
 		v.counts.Outstanding += uint64(outstanding)
 		if f == v.tap {
 			v.endUnverifiable(missing)
@@ -600,8 +606,10 @@ func (v *verifier) end(cut bool) error {
 			v.counts.StepRuleInDoubt = v.dated && (f.mismatched || len(missing) > 0)
 		}
 	}
-	v.counts.Trading = v.ledger.totals
-	return errors.Join(v.ledger.end(v.Unfinished || cut), v.counters.report(&v.out))
+	if v.ledger.totals != nil {
+		v.counts.Trading, v.counts.Rarity = v.ledger.totals, &v.ledger.rarity.Rarity
+	}
+	return errors.Join(v.ledger.end(unanswered), v.counters.report(&v.out))
 }
 
 // endUnverifiable reports the halves that have neither a key nor the refusal that the tap fold gives them.

@@ -407,6 +407,8 @@ export interface AuditResult {
 	rulesAdopted: string;
 	findings: AuditFinding[];
 	findingCount: string;
+	rarityChanges: string[];
+	rarityChangeCount: string;
 }
 
 export type AuditState =

@@ -194,6 +194,14 @@ func PrintReport(s *cmdutil.Env, games string, r TimedReport) error {
 	if r.Trading != nil {
 		fmt.Fprintf(w, "copies\t%d\ntrades\t%d\n", r.Trading.Copies, r.Trading.Trades)
 	}
+	var changes []audit.RarityChange
+	if r.Rarity != nil {
+		changes = r.Rarity.Changes
+		fmt.Fprintf(w, "rarity\tchanges: %d\n", uint64(len(changes))+r.Rarity.LeftOut)
+		if n := r.Rarity.Unrecorded; n > 0 {
+			fmt.Fprintf(w, "\tlimited editions whose appearance is not in the log: %d\n", n)
+		}
+	}
 	if r.Outstanding > 0 {
 		fmt.Fprintf(w, "outstanding\t%d facts that the services had not derived yet\n", r.Outstanding)
 	}
@@ -218,6 +226,9 @@ func PrintReport(s *cmdutil.Env, games string, r TimedReport) error {
 			break
 		}
 		fmt.Fprintf(s.Stdout, "\nsequence %d: %s\n  expected  %s\n  found     %s\n", f.Seq, f.Kind, f.Expected, f.Found)
+	}
+	for _, c := range changes {
+		fmt.Fprintf(s.Stdout, "\n%v\n", c)
 	}
 	return nil
 }

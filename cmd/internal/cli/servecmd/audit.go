@@ -47,6 +47,13 @@ func (f StoreFlags) audit(ctx context.Context, log eventlog.Log, progress func(c
 			Seq: uint64(one.Seq), Kind: string(one.Kind), Expected: excerpt(one.Expected), Found: excerpt(one.Found),
 		}.Build())
 	}
+	if r := report.Rarity; r != nil {
+		b.RarityChangeCount = uint64(len(r.Changes)) + r.LeftOut
+		for _, c := range r.Changes[:min(len(r.Changes), shownFindings)] {
+			c.Detail = excerpt(c.Detail)
+			b.RarityChanges = append(b.RarityChanges, c.String())
+		}
+	}
 	return b.Build(), nil
 }
 

@@ -645,16 +645,18 @@ func (b0 Audit_builder) Build() *Audit {
 
 // AuditResult is what an audit found.
 type AuditResult struct {
-	state                   protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Verdict      string                 `protobuf:"bytes,1,opt,name=verdict,proto3"`
-	xxx_hidden_Facts        uint64                 `protobuf:"varint,2,opt,name=facts,proto3"`
-	xxx_hidden_Friendships  uint64                 `protobuf:"varint,3,opt,name=friendships,proto3"`
-	xxx_hidden_Medals       uint64                 `protobuf:"varint,4,opt,name=medals,proto3"`
-	xxx_hidden_RulesAdopted uint64                 `protobuf:"varint,5,opt,name=rules_adopted,json=rulesAdopted,proto3"`
-	xxx_hidden_Findings     *[]*AuditFinding       `protobuf:"bytes,6,rep,name=findings,proto3"`
-	xxx_hidden_FindingCount uint64                 `protobuf:"varint,7,opt,name=finding_count,json=findingCount,proto3"`
-	unknownFields           protoimpl.UnknownFields
-	sizeCache               protoimpl.SizeCache
+	state                        protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Verdict           string                 `protobuf:"bytes,1,opt,name=verdict,proto3"`
+	xxx_hidden_Facts             uint64                 `protobuf:"varint,2,opt,name=facts,proto3"`
+	xxx_hidden_Friendships       uint64                 `protobuf:"varint,3,opt,name=friendships,proto3"`
+	xxx_hidden_Medals            uint64                 `protobuf:"varint,4,opt,name=medals,proto3"`
+	xxx_hidden_RulesAdopted      uint64                 `protobuf:"varint,5,opt,name=rules_adopted,json=rulesAdopted,proto3"`
+	xxx_hidden_Findings          *[]*AuditFinding       `protobuf:"bytes,6,rep,name=findings,proto3"`
+	xxx_hidden_FindingCount      uint64                 `protobuf:"varint,7,opt,name=finding_count,json=findingCount,proto3"`
+	xxx_hidden_RarityChanges     []string               `protobuf:"bytes,8,rep,name=rarity_changes,json=rarityChanges,proto3"`
+	xxx_hidden_RarityChangeCount uint64                 `protobuf:"varint,9,opt,name=rarity_change_count,json=rarityChangeCount,proto3"`
+	unknownFields                protoimpl.UnknownFields
+	sizeCache                    protoimpl.SizeCache
 }
 
 func (x *AuditResult) Reset() {
@@ -733,6 +735,20 @@ func (x *AuditResult) GetFindingCount() uint64 {
 	return 0
 }
 
+func (x *AuditResult) GetRarityChanges() []string {
+	if x != nil {
+		return x.xxx_hidden_RarityChanges
+	}
+	return nil
+}
+
+func (x *AuditResult) GetRarityChangeCount() uint64 {
+	if x != nil {
+		return x.xxx_hidden_RarityChangeCount
+	}
+	return 0
+}
+
 func (x *AuditResult) SetVerdict(v string) {
 	x.xxx_hidden_Verdict = v
 }
@@ -761,6 +777,14 @@ func (x *AuditResult) SetFindingCount(v uint64) {
 	x.xxx_hidden_FindingCount = v
 }
 
+func (x *AuditResult) SetRarityChanges(v []string) {
+	x.xxx_hidden_RarityChanges = v
+}
+
+func (x *AuditResult) SetRarityChangeCount(v uint64) {
+	x.xxx_hidden_RarityChangeCount = v
+}
+
 type AuditResult_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -778,6 +802,10 @@ type AuditResult_builder struct {
 	Findings []*AuditFinding
 	// The number of findings.
 	FindingCount uint64
+	// The first 20 changes that affect how rare the trading pins are, in English. They do not change the verdict.
+	RarityChanges []string
+	// The number of such changes.
+	RarityChangeCount uint64
 }
 
 func (b0 AuditResult_builder) Build() *AuditResult {
@@ -791,6 +819,8 @@ func (b0 AuditResult_builder) Build() *AuditResult {
 	x.xxx_hidden_RulesAdopted = b.RulesAdopted
 	x.xxx_hidden_Findings = &b.Findings
 	x.xxx_hidden_FindingCount = b.FindingCount
+	x.xxx_hidden_RarityChanges = b.RarityChanges
+	x.xxx_hidden_RarityChangeCount = b.RarityChangeCount
 	return m0
 }
 
@@ -930,7 +960,7 @@ const file_pinfold_gateway_v1_result_proto_rawDesc = "" +
 	"\achecked\x18\x04 \x01(\x04R\achecked\x12\x14\n" +
 	"\x05total\x18\x05 \x01(\x04R\x05total\x127\n" +
 	"\x06result\x18\x06 \x01(\v2\x1f.pinfold.gateway.v1.AuditResultR\x06result\x12\x18\n" +
-	"\afailure\x18\a \x01(\tR\afailure\"\xff\x01\n" +
+	"\afailure\x18\a \x01(\tR\afailure\"\xd6\x02\n" +
 	"\vAuditResult\x12\x18\n" +
 	"\averdict\x18\x01 \x01(\tR\averdict\x12\x14\n" +
 	"\x05facts\x18\x02 \x01(\x04R\x05facts\x12 \n" +
@@ -938,7 +968,9 @@ const file_pinfold_gateway_v1_result_proto_rawDesc = "" +
 	"\x06medals\x18\x04 \x01(\x04R\x06medals\x12#\n" +
 	"\rrules_adopted\x18\x05 \x01(\x04R\frulesAdopted\x12<\n" +
 	"\bfindings\x18\x06 \x03(\v2 .pinfold.gateway.v1.AuditFindingR\bfindings\x12#\n" +
-	"\rfinding_count\x18\a \x01(\x04R\ffindingCount\"f\n" +
+	"\rfinding_count\x18\a \x01(\x04R\ffindingCount\x12%\n" +
+	"\x0erarity_changes\x18\b \x03(\tR\rrarityChanges\x12.\n" +
+	"\x13rarity_change_count\x18\t \x01(\x04R\x11rarityChangeCount\"f\n" +
 	"\fAuditFinding\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x1a\n" +
