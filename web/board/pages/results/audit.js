@@ -30,15 +30,19 @@ function drawVerdict(result, startedMs) {
 const drawFigure = (label, n) => [h("dt", {}, label), h("dd", {}, count(n))];
 
 /** @param {Result} result */
-const drawFigures = ({ facts, friendships, medals, rulesAdopted }) => h("dl", { className: "details" },
+const drawFigures = ({ facts, friendships, medals, rulesAdopted, rarityChangeCount }) => h("dl", { className: "details" },
 	drawFigure(words.records, facts),
 	drawFigure(words.friendships, friendships),
 	drawFigure(words.medals, medals),
-	drawFigure(words.ruleChanges, Math.max(0, Number(rulesAdopted) - 1)));
+	drawFigure(words.ruleChanges, Math.max(0, Number(rulesAdopted) - 1)),
+	Number(rarityChangeCount) > 0 && drawFigure(words.rarity, rarityChangeCount));
 
 /** @param {Result} result */
-function drawFindings({ findings, findingCount }) {
-	return findings.length > 0 && technical(words.findings({ shown: findings.length, all: Number(findingCount) }), ...findings.map(describeFinding));
+function drawFindings({ findings, findingCount, rarityChanges = [], rarityChangeCount }) {
+	const lines = [];
+	if (findings.length > 0) lines.push(words.findings({ shown: findings.length, all: Number(findingCount) }), ...findings.map(describeFinding));
+	if (rarityChanges.length > 0) lines.push(words.rarityChanges({ shown: rarityChanges.length, all: Number(rarityChangeCount) }), ...rarityChanges);
+	return lines.length > 0 && technical(...lines);
 }
 
 /** @param {Audit} audit */
