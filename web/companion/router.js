@@ -9,6 +9,7 @@ import { keepLook } from "./model/look.js";
 import { announcementCard } from "./view/announcements.js";
 import { awards } from "./view/awards.js";
 import { celebrations } from "./view/celebrate.js";
+import { collectionHead, hasTradeNews, isSection, sectionsOf } from "./view/collection.js";
 import { complaintNews } from "./view/complaint.js";
 import { connect } from "./view/connect.js";
 import { design } from "./view/design.js";
@@ -16,12 +17,14 @@ import { friends } from "./view/friends.js";
 import { me } from "./view/me.js";
 import { setNavigation } from "./view/navigation.js";
 import { notifications } from "./view/notify.js";
+import { ranking } from "./view/ranking.js";
 import { recap } from "./view/recap.js";
 import { restrictionNews } from "./view/restriction.js";
 import { scan } from "./view/scan.js";
 import { clearProblems, find } from "./view/screen.js";
-import { countsSteps, steps } from "./view/steps.js";
+import { steps } from "./view/steps.js";
 import { tap } from "./view/tap.js";
+import { teams } from "./view/teams.js";
 import { trade } from "./view/trade.js";
 import { tradeNews } from "./view/trade-news.js";
 import { wearPin } from "./view/wear.js";
@@ -34,8 +37,8 @@ import { wearPin } from "./view/wear.js";
  */
 
 /** @type {Screens} */
-const liveScreens = { tap, friends, trade, awards, steps, me, connect, scan, design, recap, wear: wearPin };
-const tabs = /** @type {const} */ (["tap", "friends", "trade", "awards", "steps", "me"]);
+const liveScreens = { tap, friends, trade, awards, teams, ranking, steps, me, connect, scan, design, recap, wear: wearPin };
+const tabs = /** @type {const} */ (["tap", "friends", "collection", "me"]);
 /** How often the open view is redrawn without a change, for the parts that depend on the time. */
 const tickMs = 5_000;
 
@@ -46,16 +49,18 @@ const screenOf = name => /** @type {keyof typeof words.views} */ (name.split("/"
 function route(visit, views) {
 	const asked = signCode(location.hash) ? "trade" : location.hash.slice(1), name = Object.hasOwn(views, asked) ? asked : screenOf(asked);
 	if (name === "scan" && visit.store.restriction === "suspended") return "tap";
-	if (name === "steps" && visit.store.state.account && !countsSteps(visit)) return "tap";
-	if (name === "trade" && !visit.trading.hasAlbum) return "tap";
+	if (name === "collection" || isSection(name)) {
+		const sections = sectionsOf(visit);
+		return sections.find(section => section === name) ?? sections[0];
+	}
 	return hasOffer() && !visit.finished ? "connect" : name !== "connect" && Object.hasOwn(views, name) ? name : "tap";
 }
 
 /** Shows the navigation and the views until the visit ends. @param {Visit} visit @param {Screens[string]} [keepsakeHome] replaces the Pin tab of a keepsake */
 export function startRouter(visit, keepsakeHome) {
-	const { store, trading, signal } = visit;
+	const { store, signal } = visit;
 	/** @type {Screens} */
-	const screens = keepsakeHome ? { tap: keepsakeHome, friends, trade, awards, recap } : liveScreens;
+	const screens = keepsakeHome ? { tap: keepsakeHome, friends, trade, awards, teams, recap } : liveScreens;
 	/** @type {Record<string, View>} */
 	const views = {};
 	for (const [name, create] of Object.entries(screens)) {
@@ -69,19 +74,22 @@ export function startRouter(visit, keepsakeHome) {
 	const drawn = new Map();
 	let current = route(visit, views);
 	let opened = new AbortController();
-	let hadAlbum = trading.hasAlbum;
+	let knownSections = sectionsOf(visit).join();
 
 	function drawViews() {
 		if (!signal.aborted) drawn.set(current, views[current].draw());
-		return Array.from(drawn, ([name, element]) => withProps(element, { key: name, hidden: name !== current }));
+		return [
+			isSection(current) && collectionHead(visit, current),
+			Array.from(drawn, ([name, element]) => withProps(element, { key: name, hidden: name !== current })),
+		];
 	}
 
-	/** Whether a change of the account or of trading has opened or closed the screen in the address. */
+	/** Whether a change of the account or of the event has opened or closed the screen in the address. */
 	function isRerouted() {
-		const tradingChanged = hadAlbum !== trading.hasAlbum;
-		hadAlbum = trading.hasAlbum;
-		if (["steps", "scan"].includes(current)) return route(visit, views) === "tap";
-		return tradingChanged && current !== "connect" && route(visit, views) !== current;
+		const before = knownSections;
+		knownSections = sectionsOf(visit).join();
+		if (current === "scan") return route(visit, views) === "tap";
+		return before !== knownSections && isSection(current) && route(visit, views) !== current;
 	}
 
 	function update() {
@@ -105,9 +113,10 @@ export function startRouter(visit, keepsakeHome) {
 		update();
 	}
 
-	/** Focuses the heading of a page, or the row of the page that was left. @param {string} from */
+	/** Focuses the heading of a page, the link of a section, or the row of the page that was left. @param {string} from */
 	function moveFocus(from) {
 		if (current !== screenOf(current)) focus("main h1");
+		else if (isSection(from) && isSection(current)) focus(".sections [aria-current]");
 		else if (from !== current && screenOf(from) === current) focus(`main a[href="#${from}"]`);
 	}
 
@@ -130,23 +139,22 @@ export function startRouter(visit, keepsakeHome) {
 		redraw();
 	});
 
-	setNavigation(() => tabs.filter(name => name in screens).map(name => drawTab(visit, name, screenOf(current))));
+	const shownTabs = tabs.filter(name => name === "collection" || name in screens);
+	setNavigation(() => shownTabs.map(name => drawTab(visit, name, isSection(current) ? "collection" : screenOf(current))));
 	mount(find("main"), drawViews);
 	scrollTo(0, 0);
 	show();
 }
 
 /** Whether something on a tab waits for the wearer. @param {Visit} visit @param {typeof tabs[number]} name */
-function hasNews({ finished, taps, trading }, name) {
-	if (finished) return false;
-	if (name === "trade") return trading.packs + trading.received.length + trading.news.length > 0;
-	return name === "tap" && !!taps?.state.received.length;
+function hasNews(visit, name) {
+	if (name === "collection") return hasTradeNews(visit);
+	return name === "tap" && !visit.finished && !!visit.taps?.state.received.length;
 }
 
 /** @param {Visit} visit @param {typeof tabs[number]} name @param {string} current */
 const drawTab = (visit, name, current) => h("a", {
 	href: `#${name}`,
-	hidden: name === "trade" && !visit.trading.hasAlbum || name === "steps" && !countsSteps(visit),
 	ariaCurrent: name === current ? "page" : undefined,
 	"data-badge": hasNews(visit, name) ? "" : undefined,
 }, words.views[name]);

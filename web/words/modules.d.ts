@@ -852,7 +852,7 @@ declare module "*/words/companion.js" {
 		};
 		"refuseBy": Template<"date">;
 		"used": Template<"date">;
-		"views": Phrases<"awards" | "connect" | "design" | "friends" | "me" | "recap" | "scan" | "steps" | "tap" | "trade">;
+		"views": Phrases<"awards" | "collection" | "connect" | "design" | "friends" | "me" | "ranking" | "recap" | "scan" | "steps" | "tap" | "teams" | "trade">;
 		"waits": Template<"date">;
 	} & Phrases<"accept" | "addDevice" | "alreadyFriends" | "another" | "anotherMeans" | "asked" | "backToMe" | "block" | "blockAndReport" | "blockAsk" | "blockMeans" | "blocked" | "bluetooth" | "checking" | "close" | "closed" | "code" | "codeNotUsed" | "codeQR" | "connect" | "connectMeans" | "connectTitle" | "copyLink" | "damagedCode" | "damagedOffer" | "data" | "deletedAfterEvent" | "deletedAnyTime" | "deskFinds" | "deskFindsBy" | "devices" | "done" | "download" | "earlierAccount" | "end" | "ended" | "endedMeans" | "erase" | "eraseAsk" | "eraseNow" | "erased" | "erasedMeans" | "export" | "formerFriend" | "goodToKnow" | "hardwarePin" | "haveAccount" | "ignore" | "interrupted" | "joinFirst" | "joinedBefore" | "joinedBeforeHelp" | "keepAccess" | "keepAccount" | "keepContacts" | "link" | "lost" | "lostAsk" | "lostMeans" | "lostNext" | "lostNow" | "more" | "moved" | "myQR" | "needsCode" | "needsConnection" | "newRecoveryLink" | "no" | "noLink" | "nobodyBlocked" | "notACode" | "notNow" | "notYou" | "offline" | "openAccount" | "otherAccount" | "otherPhone" | "ownCode" | "ownOffer" | "pasteLink" | "phonePin" | "phonePinMeans" | "pinAway" | "pinDisconnected" | "pinNear" | "press" | "problem" | "problemTitle" | "proceed" | "received" | "reconnect" | "recordKeeps" | "recovered" | "recoveryFile" | "recoveryLink" | "recoveryLinkMeans" | "refuse" | "remindActs" | "remindCard" | "remindDevice" | "remindLink" | "remove" | "removeAsk" | "removed" | "replaceLink" | "replaceLinkAsk" | "replaceLinkMeans" | "replaceLost" | "retry" | "saveLink" | "scanMe" | "scannedPerson" | "secondInvitation" | "sent" | "sessions" | "shareLink" | "shareTitle" | "showMyQR" | "showName" | "showNameMeans" | "signIn" | "signingIn" | "someone" | "staffReads" | "supportID" | "supportIDMeans" | "switchAccount" | "switchAsk" | "switchMeans" | "thisApp" | "thisPhone" | "unavailable" | "unblock" | "useCode" | "usualBrowser" | "welcome" | "worksAnHour" | "worksOnce" | "youBlocked">;
 	export default words;
@@ -950,7 +950,7 @@ declare module "*/words/friends.js" {
 		"count": Template<"n">;
 		"found": Template<"n">;
 		"kinds": Phrases<"Email" | "Other" | "Phone" | "Website">;
-		"layouts": Phrases<"list" | "people" | "teams">;
+		"layouts": Phrases<"list" | "people">;
 		"met": Template<"date">;
 		"metInTeam": Template<"n">;
 		"problems": {
@@ -960,7 +960,7 @@ declare module "*/words/friends.js" {
 		"teamPins": Template<"all" | "n">;
 		"teamsFound": Template<"n">;
 		"unfriendAsk": Template<"name">;
-	} & Phrases<"addHandle" | "askForContact" | "automatic" | "block" | "blockMeans" | "card" | "cardsDeleted" | "cardsLater" | "changeLater" | "chooseContacts" | "chooseKind" | "contact" | "contactPlaceholder" | "copy" | "copyOnly" | "discard" | "earlierEvents" | "exportCSV" | "exportVCard" | "friendsGet" | "fromBackup" | "ghost" | "handleLabel" | "handleText" | "handles" | "hasLeft" | "hasLeftMeans" | "howToCollect" | "introduce" | "kind" | "layout" | "missing" | "more" | "myPins" | "name" | "needsContact" | "needsName" | "no" | "noContact" | "noContactYet" | "noDownload" | "noFriends" | "note" | "notePlaceholder" | "onWall" | "onWallMeans" | "onWallOnly" | "onWallWithoutPin" | "organisation" | "ownTeam" | "prefilled" | "privateNote" | "remove" | "save" | "saveContact" | "saved" | "saving" | "search" | "searchTeams" | "seenBy" | "share" | "shareAndContinue" | "shareNameOnly" | "showCode" | "skip" | "stale" | "unfriend" | "unfriendMeans" | "unlisted" | "unnamed" | "unsaved" | "waiting" | "whoSees">;
+	} & Phrases<"addHandle" | "askForContact" | "automatic" | "block" | "blockMeans" | "card" | "cardsDeleted" | "cardsLater" | "changeLater" | "chooseContacts" | "chooseKind" | "contact" | "contactPlaceholder" | "copy" | "copyOnly" | "discard" | "earlierEvents" | "exportCSV" | "exportVCard" | "friendsGet" | "fromBackup" | "ghost" | "handleLabel" | "handleText" | "handles" | "hasLeft" | "hasLeftMeans" | "howToCollect" | "introduce" | "kind" | "layout" | "missing" | "more" | "name" | "needsContact" | "needsName" | "no" | "noContact" | "noContactYet" | "noDownload" | "noFriends" | "note" | "notePlaceholder" | "onWall" | "onWallMeans" | "onWallOnly" | "onWallWithoutPin" | "organisation" | "ownTeam" | "prefilled" | "privateNote" | "remove" | "save" | "saveContact" | "saved" | "saving" | "search" | "searchTeams" | "seenBy" | "share" | "shareAndContinue" | "shareNameOnly" | "showCode" | "skip" | "stale" | "unfriend" | "unfriendMeans" | "unlisted" | "unnamed" | "unsaved" | "waiting" | "whoSees">;
 	export default words;
 }
 

@@ -4,6 +4,7 @@ package browser
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"pinfold/internal/testkit/browsertest"
@@ -136,6 +137,10 @@ func (v visitor) tabTo(name string) {
 // press clicks the control with that name, using the mouse.
 func (v guest) press(words string) {
 	v.Helper()
+	if view, ok := strings.CutPrefix(words, "views."); ok && slices.Contains(collectionSections, view) {
+		v.showView(view)
+		return
+	}
 	name, among := v.text(words), "button, a, summary, .box"
 	if strings.HasPrefix(words, "views.") { // a friend may be called alike
 		among = "nav a"

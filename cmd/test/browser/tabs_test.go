@@ -4,6 +4,7 @@ package browser
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/cdproto/page"
@@ -99,9 +100,21 @@ func (v visitor) awaitCached() {
 	v.until(`navigator.serviceWorker.getRegistration().then(r => r?.active?.state === "activated")`)
 }
 
+// collectionSections are the screens of the Collection tab.
+var collectionSections = []string{"trade", "awards", "teams", "ranking", "steps"}
+
+// showView opens a tab, or a section of the Collection tab.
 func (v visitor) showView(name string) {
 	v.Helper()
 	link := fmt.Sprintf(`nav [href="#%s"]`, name)
+	if slices.Contains(collectionSections, name) {
+		v.showView("collection")
+		v.until(`location.hash === "#collection" && document.querySelector(".sections > :first-child").ariaCurrent`)
+		link = fmt.Sprintf(`.sections [href="#%s"]`, name)
+		if evaluate[bool](v.window, "!!"+usable(link, "e.ariaCurrent")) {
+			return
+		}
+	}
 	v.click(usable(link, "true"))
 	v.until(usable(link, "e.ariaCurrent"))
 }

@@ -86,7 +86,7 @@ func (v guest) checkTrading(screen string) (picture []byte) {
 	return picture
 }
 
-// checkTabsFit measures all six tabs with their names in each language, on the narrowest phone.
+// checkTabsFit measures the tabs with their names in each language, on the narrowest phone.
 func (v guest) checkTabsFit() {
 	v.Helper()
 	if err := chromedp.Do(v.ctx, chromedp.EmulateViewport(320, 640)); err != nil {
@@ -94,7 +94,7 @@ func (v guest) checkTabsFit() {
 	}
 	for _, lang := range i18n.Languages() {
 		var names string
-		for _, tab := range []string{"tap", "friends", "trade", "awards", "steps", "me"} {
+		for _, tab := range []string{"tap", "friends", "collection", "me"} {
 			names += fmt.Sprintf("%q,", i18n.Format(lang, "companion/views/"+tab))
 		}
 		for _, name := range evaluate[[]string](v.window, `(names => {
@@ -117,7 +117,7 @@ func TestCompanionTrading(t *testing.T) {
 	camera := browsertest.NewCamera(t)
 	v := startVenue(t, camera.Option())
 	ana := v.attendee("en", "Ana Silva", "ana@example.org")
-	ana.wantTexts("nav a", "Pin", "Friends", "Awards", "Me")
+	ana.wantTexts("nav a", "Pin", "Friends", "Collection", "Me")
 	later := time.Now().AddDate(0, 0, 5).Format(time.DateOnly)
 	signs := v.editTrading(func(e *gatewayv1.Editions) {
 		e.SetOn(true)
@@ -129,7 +129,7 @@ func TestCompanionTrading(t *testing.T) {
 	})
 
 	t.Log("A pack whose response is lost shows the same pins")
-	ana.tapOn(`nav [href="#trade"][data-badge]`)
+	ana.tapOn(`nav [href="#collection"][data-badge]`)
 	ana.seesTrading("packs({ n: 1 })")
 	ana.checkTrading("tab")
 	ana.loseResponse("OpenPack")
@@ -344,7 +344,7 @@ func TestCompanionTrading(t *testing.T) {
 	t.Log("The keepsake has the album")
 	wearer := poll[string](ana.visitor, `import("/web/companion/model/keepsakes.js").then(m => m.keepsakesIn(0)).then(all => all[0].wearer)`)
 	ana.open("&keepsake=0-" + wearer + "#trade")
-	ana.wantTexts("nav a", "Pin", "Friends", "Trade", "Awards")
+	ana.wantTexts("nav a", "Pin", "Friends", "Collection")
 	ana.ownsCopies(fox, 2)
 	ana.checkTrading("keepsake")
 }
@@ -369,7 +369,7 @@ func TestCompanionTradePresses(t *testing.T) {
 	ben := v.attendee("en", "Ben", "ben@example.org")
 
 	t.Log("A pack arrives between the press and the release of Open pack")
-	ben.until(usable(`nav [href="#trade"][data-badge]`, "true"))
+	ben.until(usable(`nav [href="#collection"][data-badge]`, "true"))
 	updates := ben.holdAll("WatchUpdates")
 	ben.goToFragment(fragmentOf(ana.scan()))
 	ben.press("connect")

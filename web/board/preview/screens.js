@@ -31,7 +31,8 @@ import words from "../../words/board/preview.js";
 
 const shelfLength = 5;
 const columns = 3;
-const tabs = /** @type {const} */ (["tap", "friends", "awards", "me"]);
+const tabs = /** @type {const} */ (["tap", "friends", "collection", "me"]);
+const sections = /** @type {const} */ (["awards", "teams", "ranking"]);
 
 /** Pin 0 is the attendee's own. The seed 1 is skipped, because its pin has the same motif. */
 const samplePin = (/** @type {number} */ n) => pinImage({ wearer: `preview ${n && n + 1}` });
@@ -144,11 +145,18 @@ function drawCollectible({ item, open }) {
 	return h("li", { key: item.id }, open ? h("button", {}, content) : content);
 }
 
+/** Lays out a section of the Collection tab. @param {Setup} setup @param {"awards" | "teams"} current @param {Child} section */
+function collection(setup, current, section) {
+	const links = sections.filter(one => one !== "teams" || setup.teams.length > 0)
+		.map(one => h("a", { ariaCurrent: one === current ? "page" : undefined }, companion.views[one]));
+	const head = h("div", { className: "collection-head" }, h("h1", {}, companion.views.collection), h("div", { className: "sections" }, links));
+	return layout(setup, "collection", [head, section]);
+}
+
 /** @type {Screen} */
 function awards(setup, spotlight) {
 	const earned = unlocked(setup);
-	return layout(setup, "awards", h("section", { className: "awards" },
-		h("h1", {}, companion.views.awards),
+	return collection(setup, "awards", h("section", { className: "awards" },
 		h("ul", { className: "medals panel" }, drawMedals(setup)),
 		h("h2", {}, awardWords.backgrounds, " ", h("small", {}, `${earned} / ${setup.collectibles.length}`)),
 		h("ul", { className: "gallery felt" }, inView(setup.collectibles, { spotlight, rows: 2, earned }).map(drawCollectible))));
@@ -164,22 +172,25 @@ const drawTeam = ({ item: team, open }) => h("li", { key: team.id, className: op
 /** @param {string} name @param {number} index */
 const drawFriend = (name, index) => h("li", {}, h("button", {}, samplePin(index + 1), h("bdi", {}, name)));
 
-/** Without teams, the companion shows the friends' pins instead of an album. @type {Screen} */
+/** @param {Setup} setup */
+function friendsScreen(setup) {
+	const friends = setup.medals.bronze;
+	const layouts = Object.entries(friendWords.layouts).map(([value, text]) => h("button", { value, ariaPressed: String(value === "people") }, text));
+	return layout(setup, "friends", h("section", { className: "collection" },
+		h("div", { className: "title" }, h("h1", {}, companion.views.friends), h("p", {}, friendWords.count({ n: friends }))),
+		h("div", { className: "switcher" }, layouts),
+		h("ul", { className: "pinboard felt" }, words.friends.slice(0, friends).map(drawFriend))));
+}
+
+/** Without teams, the preview shows the friends instead. @type {Screen} */
 function teams(setup, spotlight) {
 	const all = setup.teams.length;
+	if (!all) return friendsScreen(setup);
 	const earned = teamsMet(setup);
-	const friends = setup.medals.bronze;
-	const chosen = all ? "teams" : "people";
-	const layouts = Object.entries(friendWords.layouts).map(([value, text]) =>
-		h("button", { value, ariaPressed: String(value === chosen), hidden: value === "teams" && !all }, text));
-	const tiles = all ? inView(setup.teams, { spotlight, rows: 3, earned }).map(drawTeam) : words.friends.slice(0, friends).map(drawFriend);
-	return layout(setup, "friends", h("section", { className: "collection" },
-		h("div", { className: "title" },
-			h("h1", {}, friendWords.myPins),
-			h("p", {}, all ? friendWords.teamPins({ n: earned, all }) : meetingWords.pins({ n: friends }))),
-		h("div", { className: "switcher" }, layouts),
-		h("div", { className: "album-progress" }, all > 0 && bar(earned / all)),
-		h("ul", { className: "pinboard felt" }, tiles)));
+	return collection(setup, "teams", h("section", { className: "team-pins" },
+		h("p", { className: "status" }, friendWords.teamPins({ n: earned, all })),
+		h("div", { className: "album-progress" }, bar(earned / all)),
+		h("ul", { className: "pinboard felt" }, inView(setup.teams, { spotlight, rows: 3, earned }).map(drawTeam))));
 }
 
 export const screens = { join, home, awards, teams };

@@ -13,10 +13,8 @@ import { medalImage } from "../../lib/ui/pins.js";
 import { Resource } from "../../lib/ui/resource.js";
 import { copyButton } from "../../lib/ui/share.js";
 import words from "../../words/awards.js";
-import companionWords from "../../words/companion.js";
 import { bar } from "./bar.js";
 import { download, downloadHelp } from "./download.js";
-import { board } from "./leaderboard.js";
 import { recapLink } from "./schedule.js";
 import { actionButton, failure } from "./screen.js";
 import { ribbonOf, wear, wearStatus, wornDesign } from "./wearing.js";
@@ -126,15 +124,9 @@ export function backgroundStatus(visit) {
 	return state === "saved" && worn ? words.chosen({ name: collectibleName(worn) }) : "";
 }
 
-/** @param {Visit} visit */
-function drawRanking(visit) {
-	const { standing } = visit.store.state;
-	return [h("h2", {}, words.ranking), h("div", { className: "ranking" }, standing && board(visit, standing.places, "friends"))];
-}
-
 /** @param {Visit} visit @returns {import("./screen.js").View} */
 export function awards(visit) {
-	const { actions, finished, store } = visit;
+	const { finished, store } = visit;
 	/** What the status line reports: a downloaded proof, or the choice of a background. @type {Link | "background" | undefined} */
 	let reported;
 
@@ -163,16 +155,12 @@ export function awards(visit) {
 		h("p", { role: "status", className: "status" }, reported === "background" ? backgroundStatus(visit) : reported && drawProof(reported)),
 		downloadHelp("certificate"),
 		drawGallery(visit, held),
-		h("menu", { className: "exports" }, recapLink()),
-		!finished && drawRanking(visit));
+		h("menu", { className: "exports" }, recapLink()));
 
 	return {
-		draw: () => h("section", { className: "awards" },
-			h("h1", {}, companionWords.views.awards),
-			store.state.awards && drawAwards(store.state.awards)),
+		draw: () => h("section", { className: "awards" }, store.state.awards && drawAwards(store.state.awards)),
 		update() {
 			if (!finished && ["saving", "waiting"].includes(wearStatus(visit))) reported = "background";
-			if (store.state.awards) actions.refreshLeaderboard("standing", store.state.awards.friends);
 		},
 	};
 }

@@ -4,7 +4,6 @@ import { SoftwarePin } from "../../lib/pin.js";
 import { h, withProps } from "../../lib/ui/draw.js";
 import { locale } from "../../lib/words.js";
 import words from "../../words/awards.js";
-import companionWords from "../../words/companion.js";
 import { bar } from "./bar.js";
 import { pinDisplay } from "./display.js";
 import { board } from "./leaderboard.js";
@@ -43,7 +42,6 @@ export function steps(visit) {
 		draw() {
 			const { face, days, stepsStanding } = store.state;
 			return h("section", { className: "steps" },
-				h("h1", {}, companionWords.views.steps),
 				hasHardware(visit) && withProps(pinDisplay(visit), { key: openedMs }),
 				h("p", { className: "today" }, face && drawToday(face)),
 				face && drawDays(days?.days ?? [], face.stepGoal),

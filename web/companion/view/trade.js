@@ -71,7 +71,7 @@ export function trade(visit) {
 	}
 
 	return {
-		draw: () => h("section", { className: "trading" }, h("h1", {}, words.title), !finished && drawActivity(visit), tradingAlbum(visit)),
+		draw: () => h("section", { className: "trading" }, !finished && drawActivity(visit), tradingAlbum(visit)),
 		open(signal) {
 			if (finished) return;
 			trading.loadSpares({ opened: true });
