@@ -31,14 +31,14 @@ func (d *Design) choices() []choice {
 }
 
 // drawn returns the chosen part, which may be exclusive to trading pins, or a default in place of an unknown one.
-func (c choice) drawn() part {
+func (c choice) drawn(seed string) part {
 	if p := find(c.list, *c.id); p.ID != "" {
 		return p
 	}
 	if p := c.exclusive(); p.ID != "" {
 		return p
 	}
-	return pick(c.kind, c.list, "")
+	return pick(c.kind, c.list, seed)
 }
 
 // Default returns the design for a wearer who has not chosen one. The design is derived from seed, which is normally the wearer's ID as
@@ -47,7 +47,7 @@ func Default(seed string) Design { return Design{}.Complete(seed) }
 
 // Complete returns a copy of d with defaults filled in. If the shape, metal, palette, pattern or motif is empty or unknown, Complete takes
 // that part from Default(seed). The seed is normally the wearer's ID as text. Complete also clears an unknown ribbon.
-// Parts that only trading pins have count as unknown, so do not call Complete on a trading pin's design.
+// Parts that only trading pins have count as unknown, so use [Design.CompleteEdition] for a trading pin.
 func (d Design) Complete(seed string) Design {
 	for _, c := range d.choices() {
 		if find(c.list, *c.id).ID == "" {
@@ -87,7 +87,7 @@ func (d Design) SVG(picture []byte) []byte {
 	c, image := parts(), dataURL(picture)
 	stack := []part{c.Base}
 	for _, choice := range d.choices() {
-		stack = append(stack, choice.drawn())
+		stack = append(stack, choice.drawn(""))
 	}
 	stack = append(stack, find(c.Ribbons, d.Ribbon))
 	if image != "" {

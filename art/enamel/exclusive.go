@@ -40,5 +40,14 @@ func (d Design) ValidateEdition() error {
 	return d.Validate()
 }
 
+// CompleteEdition is like [Design.Complete], but keeps the parts that only trading pins have.
+func (d Design) CompleteEdition(seed string) Design {
+	for _, c := range d.choices() {
+		*c.id = c.drawn(seed).ID
+	}
+	d.Ribbon = find(parts().Ribbons, d.Ribbon).ID
+	return d
+}
+
 // exclusive returns the chosen part if only trading pins can have it, and otherwise an empty part.
 func (c choice) exclusive() part { return find(parts().Exclusive[c.kind+"s"], *c.id) }

@@ -107,7 +107,24 @@ func contactSheets(t *testing.T) (sheets map[string]*sheet, key string) {
 		}
 		sheets["ribbons"].add(enamel.Design{Ribbon: []string{"", "gold"}[i%2]}.Complete(fmt.Sprint(i)).SVG(picture), "")
 	}
+	addTradingSheets(sheets, picture)
 	return sheets, key
+}
+
+// addTradingSheets adds the default series, and each rare frame with a motif and with a picture.
+func addTradingSheets(sheets map[string]*sheet, picture []byte) {
+	large, small, rare := &sheet{size: 150, columns: 12}, &sheet{size: 48, columns: 12, dark: true}, &sheet{size: 400, columns: 2, dark: true}
+	sheets["trading"], sheets["trading-48"], sheets["trading-rare"] = large, small, rare
+	for i, d := range pacedDesigns(12) {
+		small.add(d.SVG(nil), "")
+		if i < 60 {
+			large.add(d.SVG(nil), d.Motif)
+		}
+	}
+	for _, d := range pacedDesigns(1)[9:] {
+		rare.add(d.SVG(nil), "")
+		rare.add(d.SVG(picture), "")
+	}
 }
 
 // TestSheets writes the contact sheets that are used to review the artwork.
