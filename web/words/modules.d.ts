@@ -641,13 +641,14 @@ declare module "*/words/board/results.js" {
 		"audit": {
 			"findings": Template<"all" | "shown">;
 			"kinds": Phrases<"CLONED_KEY" | "WRONG_DAY">;
+			"rarityChanges": Template<"all" | "shown">;
 			"upTo": Template<"time">;
 			"verdicts": {
 				"broken": [string, string];
 				"clean": [string, string];
 				"suspect": [string, string];
 			};
-		} & Phrases<"about" | "again" | "failed" | "friendships" | "interrupted" | "limits" | "medals" | "more" | "records" | "ruleChanges" | "running" | "start" | "title">;
+		} & Phrases<"about" | "again" | "failed" | "friendships" | "interrupted" | "limits" | "medals" | "more" | "rarity" | "records" | "ruleChanges" | "running" | "start" | "title">;
 		"closedAgo": Template<"when">;
 		"closes": Template<"when">;
 		"closing": {
@@ -1014,7 +1015,7 @@ declare module "*/words/moved.js" {
 declare module "*/words/parts.js" {
 	const words: {
 		"metals": Phrases<"copper" | "gold" | "nickel" | "silver">;
-		"motifs": Phrases<"balloon" | "basketball" | "bee" | "bicycle" | "bird" | "bulb" | "butterfly" | "cactus" | "camera" | "cat" | "cherries" | "coffee" | "elephant" | "fish" | "football" | "fox" | "frog" | "guitar" | "headphones" | "ice-cream" | "leaf" | "lion" | "mountain" | "mushroom" | "octopus" | "palm" | "panda" | "penguin" | "pineapple" | "pizza" | "planet" | "rabbit" | "rocket" | "sailboat" | "strawberry" | "sunflower" | "trophy" | "turtle" | "umbrella" | "whale">;
+		"motifs": Phrases<"anchor" | "balloon" | "basketball" | "bee" | "bicycle" | "bird" | "bulb" | "butterfly" | "cactus" | "cake" | "camera" | "castle" | "cat" | "cherries" | "coffee" | "compass" | "crown" | "diamond" | "doughnut" | "elephant" | "fish" | "football" | "fox" | "frog" | "guitar" | "headphones" | "ice-cream" | "ladybird" | "leaf" | "lighthouse" | "lion" | "lollipop" | "lotus" | "moon" | "mountain" | "mushroom" | "octopus" | "owl" | "palm" | "panda" | "peacock" | "pearl" | "penguin" | "pineapple" | "pizza" | "planet" | "rabbit" | "rainbow" | "rocket" | "sailboat" | "strawberry" | "sunflower" | "sushi" | "teapot" | "trophy" | "turtle" | "umbrella" | "unicorn" | "watermelon" | "whale">;
 		"palettes": Phrases<"amethyst" | "berry" | "blossom" | "ember" | "forest" | "ivory" | "lagoon" | "lavender" | "midnight" | "mint" | "ruby" | "sapphire" | "sky" | "sunshine">;
 		"patterns": Phrases<"diamonds" | "halo" | "plain" | "rays" | "stars" | "stripes" | "waves">;
 		"ribbons": Phrases<"bronze" | "gold" | "silver">;
