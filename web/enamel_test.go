@@ -89,6 +89,7 @@ func TestEnamel(t *testing.T) {
 
 	checkEnamelRecovers(t, b, server)
 	checkEnamelDefaults(t, b)
+	checkEnamelRare(t, b)
 	checkEnamelMatchesGo(t, b)
 	checkEnamelBrand(t, b, server)
 	checkEnamelBoard(t, b)
@@ -133,6 +134,20 @@ func checkEnamelDefaults(t *testing.T, b *browsertest.Browser) {
 	}
 }
 
+// checkEnamelRare checks that the board's previews match the designs that the gateway stores, and that the editor drops rare parts.
+func checkEnamelRare(t *testing.T, b *browsertest.Browser) {
+	t.Helper()
+	for id := uint32(101); id <= 112; id++ {
+		d := enamel.ForPacedEdition(id)
+		design := fmt.Sprintf("{ shape: %q, metal: %q, palette: %q, pattern: %q, motif: %q }", d.Shape, d.Metal, d.Palette, d.Pattern, d.Motif)
+		var got []enamel.Design
+		b.Eval(fmt.Sprintf(`loadParts().then(parts => [rareDesign(%[1]s), commonDesign(%[1]s), completeDesign(parts, %[1]s)])`, design), &got)
+		if want := []enamel.Design{d.Rare(), d.Common(), d.Complete("")}; !slices.Equal(got, want) {
+			t.Errorf("edition %d: got %v, want %v", id, got, want)
+		}
+	}
+}
+
 type enamelCase struct {
 	Pin map[string]any `json:"pin"`
 	SVG []byte         `json:"svg"`
@@ -145,7 +160,7 @@ func enamelCases(t *testing.T) (cases []enamelCase) {
 		design := map[string]string{
 			"shape": d.Shape, "metal": d.Metal, "palette": d.Palette, "pattern": d.Pattern, "motif": d.Motif, "background": d.Background, "ribbon": d.Ribbon,
 		}
-		cases = append(cases, enamelCase{map[string]any{"design": design, "wearer": "a"}, d.Complete("a").SVG(picture)})
+		cases = append(cases, enamelCase{map[string]any{"design": design, "wearer": "a"}, d.CompleteEdition("a").SVG(picture)})
 	}
 	for i, motif := range enamel.Motifs() {
 		at := func(list ...string) string { return list[i%len(list)] }
@@ -157,6 +172,12 @@ func enamelCases(t *testing.T) (cases []enamelCase) {
 	add(enamel.Design{Shape: "unknown", Motif: "unknown", Ribbon: "unknown"}, nil)
 	surfing, _ := art.BackgroundPNG("surfing")
 	add(enamel.Design{Background: "surfing"}, surfing)
+	add(enamel.Design{Background: "surfing", Ribbon: "gold"}.Rare(), surfing)
+	for i := range uint32(60) {
+		if d := enamel.ForPacedEdition(100*(i/12+1) + i%12 + 1); d.Validate() != nil {
+			add(d, nil)
+		}
+	}
 	for _, name := range []string{
 		"Canada", "Côte d’Ivoire", "BBC Sport", "UNICEF", "acme corp", "日本代表", "株式会社さくら", "NHK放送", "भारत", "E\u0301cole", "<&>", "World Wide Widget Works",
 	} {

@@ -118,6 +118,7 @@ func TestPartNames(t *testing.T) {
 	if err := json.Unmarshal(enamel.Catalogue(), &all); err != nil {
 		t.Fatal(err)
 	}
+	all["motifs"] = append(all["motifs"].([]any), all["exclusive"].(map[string]any)["motifs"].([]any)...)
 	for _, language := range []string{"en", "ja", "fr"} {
 		names := i18n.Decode[map[string]map[string]string](language, "parts")
 		for _, kind := range []string{"shapes", "metals", "palettes", "patterns", "motifs", "ribbons"} {

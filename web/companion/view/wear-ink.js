@@ -39,10 +39,11 @@ function inkParts(coloured, { design, wearer }, size) {
 		(key, value) => key === "width" ? Math.max(value, 1.2 * pixel) : typeof value === "string" && value.startsWith("#") ? toneOf(value) : value);
 	const ground = dark ? { ground: ink, deep: ink, tint: faint, metal: paper } : { ground: paper, deep: light, tint: pale, metal: ink };
 	if (size < minScreenedSize) ground.deep = ground.tint = ground.ground;
-	const metal = { ...ground, metalLight: ground.metal, metalEdge: ink, gloss: "#00000000", wire: ink, rim: paper, keyline: ink };
+	const metal = { ...ground, metalLight: ground.metal, metalEdge: ink, gloss: "#00000000", wire: ink, rim: paper, prism: paper, keyline: ink };
 	const ribbon = { medalDark: ink, medal: paper, coin: paper, cloth: ink, clothStripe: paper };
 	// These are merged after the base and the metal, so their values win.
 	for (const part of [...parts.palettes, ...parts.ribbons]) Object.assign(part.values ??= {}, metal, ribbon);
+	for (const finish of parts.exclusive?.metals ?? []) delete finish.groups; // its sheen and glints need colour
 	/** Strokes a path several times, widest first. @param {string} d @param {[string, number][]} strokes @returns {Layer[]} */
 	const band = (d, ...strokes) => strokes.map(([stroke, width]) => ({ d, stroke, width }));
 	const line = Math.max(1.4 * pixel, 1.1), wire = Math.max(1.7 * pixel, 1.8);

@@ -44,6 +44,9 @@ func TestDesigns(t *testing.T) {
 		reason string
 	}{
 		"an unknown motif":    {design{Motif: "no-such-motif"}, "MALFORMED"},
+		"a rare frame":        {design{Shape: "laurel"}, "MALFORMED"},
+		"the rare finish":     {design{Metal: "prism"}, "MALFORMED"},
+		"a rare motif":        {design{Motif: "unicorn"}, "MALFORMED"},
 		"an unknown ribbon":   {design{Ribbon: "platinum"}, "MALFORMED"},
 		"an unearned ribbon":  {design{Ribbon: "bronze"}, "NOT_EARNED"},
 		"a locked background": {design{Background: "archery"}, "NOT_EARNED"},
@@ -85,6 +88,9 @@ func TestDesigns(t *testing.T) {
 	eventtest.NoError(t, err)
 	if !strings.Contains(withPicture, "data:image/png") || !strings.HasPrefix(plain, "<svg") || strings.Contains(plain, "data:image") {
 		t.Errorf("got %.200s and %.200s, want a picture only for the background", withPicture, plain)
+	}
+	if rare, err := ben.DrawPin(ctx, ana.Wearer(), design{Shape: "laurel"}.Build()); err != nil || rare == plain {
+		t.Errorf("got %.200s and %v, want a pin with a rare frame", rare, err)
 	}
 
 	// A ghost looks like someone who never chose a design. Replacing the whole card, as released apps do, keeps the design.

@@ -47,7 +47,7 @@ func (h *Handler) DrawPin(ctx context.Context, req *gatewayv1.DrawPinRequest) (*
 			return nil, err
 		}
 	}
-	design := profile.DesignFromProto(req.GetDesign()).Complete(req.GetWearer())
+	design := profile.DesignFromProto(req.GetDesign()).CompleteEdition(req.GetWearer())
 	picture := event.Pictures[design.Background]
 	if picture == nil {
 		picture, _ = art.BackgroundPNG(design.Background) // without a picture, the motif is drawn
