@@ -102,15 +102,15 @@ func TestCatalogues(t *testing.T) {
 // retired matches the words that a catalogue must not use, because the thing has another name. Every catalogue must avoid the English
 // ones, and digits other than Latin.
 var retired = map[string]string{
-	"en": `collectible|pins? to collect|leaderboard|somebody|[^\P{Nd}0-9]`,
+	"en": `collectible|pins? to collect|leaderboard|somebody|swap|album|my pins|[^\P{Nd}0-9]`,
 	"de": `sammelstück|sammelobjekt|pins zum sammeln`,
-	"es": `coleccionable|pines para coleccionar`,
-	"pt": `colecionáve|pins para colecionar`,
+	"es": `álbum|coleccionable|pines para coleccionar`,
+	"pt": `álbum|colecionáve|pins para colecionar`,
 	"fr": `objets? de collection|à collectionner|(^| )pins?([ .,]|$)`,
-	"ja": `コレクション|アイテム|集められるピン|(^|[^缶])バッジ`,
-	"ko": `수집품|모을 수 있는 핀`,
-	"zh": `收藏品|可收集的徽章`,
-	"ar": `مقتنيات|دبابيس للجمع`,
+	"ja": `アルバム|ピンを?交換|アイテム|集められるピン|(^|[^缶])バッジ`,
+	"ko": `앨범|수집품|모을 수 있는 핀`,
+	"zh": `图鉴|收藏品|可收集的徽章`,
+	"ar": `ألبوم|مقتنيات|دبابيس للجمع`,
 }
 
 // eachText calls visit for every string in a catalogue.
@@ -135,6 +135,25 @@ func TestRetiredWords(t *testing.T) {
 		eachText(lang, read(lang), func(path, text string) {
 			if word := words.FindString(text); word != "" {
 				t.Errorf("%s: %q is retired: use the word that the rest of the catalogue has for it", path, word)
+			}
+		})
+	}
+}
+
+// People are friends, whom one meets. Only pins are traded.
+func TestMeetingIsNotTrading(t *testing.T) {
+	trade := regexp.MustCompile(`(?i)\btrad(e|ing)|tausch|intercambi|cambi\S* (de )?pines|échang|tro(c|qu)\S* (de )?pins|交換|トレード|교환|交换|تبادل`)
+	pin := regexp.MustCompile(`(?i)\bpin|ピン|핀|徽章|دبوس|دبابيس`)
+	aboutMeeting := regexp.MustCompile(`^../(companion/redeem|invitation|poster|sheets)/`)
+	aboutPeople := regexp.MustCompile(`^../((meeting|recap)/(pins|noPins)|friends/(count|noFriends)|\w+/scanMe|sheets/scan|wall/(invite|swap\w+))(/|$)`)
+	for _, lang := range Languages() {
+		eachText(lang, read(lang), func(path, text string) {
+			people := aboutPeople.MatchString(path)
+			if (people || aboutMeeting.MatchString(path)) && trade.MatchString(text) {
+				t.Errorf("%s: %q calls a meeting a trade", path, text)
+			}
+			if people && pin.MatchString(text) {
+				t.Errorf("%s: %q calls friends pins", path, text)
 			}
 		})
 	}
