@@ -145,7 +145,7 @@ func TestMeetingIsNotTrading(t *testing.T) {
 	trade := regexp.MustCompile(`(?i)\btrad(e|ing)|tausch|intercambi|cambi\S* (de )?pines|échang|tro(c|qu)\S* (de )?pins|交換|トレード|교환|交换|تبادل`)
 	pin := regexp.MustCompile(`(?i)\bpin|ピン|핀|徽章|دبوس|دبابيس`)
 	aboutMeeting := regexp.MustCompile(`^../(companion/redeem|invitation|poster|sheets)/`)
-	aboutPeople := regexp.MustCompile(`^../((meeting|recap)/(pins|noPins)|friends/(count|noFriends)|\w+/scanMe|sheets/scan|wall/(invite|swap\w+))(/|$)`)
+	aboutPeople := regexp.MustCompile(`^../((meeting|recap)/(pins|noPins|pinNumber)|friends/(count|noFriends)|\w+/scanMe|sheets/scan|wall/(invite|swap\w+))(/|$)`)
 	for _, lang := range Languages() {
 		eachText(lang, read(lang), func(path, text string) {
 			people := aboutPeople.MatchString(path)

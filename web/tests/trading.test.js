@@ -133,8 +133,8 @@ modelTest("a second Accept waits for the cards to settle, and asks about the las
 	app.call = async (_, { offer }) => accepted.push(offer);
 	await store.update(() => store.set({ editions, holdings: holdings([201, 201], { offers }) }));
 	mount(document.body, () => tradeCards({ visit, cards: shown.map(offer => offerCard(visit, offer)) }));
-	equal([accept(0).ariaDisabled, document.querySelector("h2").textContent], [null, "A friend offers a swap"]);
-	equal(naming(words.swapped, ""), ["Swapped with a friend!"]);
+	equal([accept(0).ariaDisabled, document.querySelector("h2").textContent], [null, "A friend offers a trade"]);
+	equal(naming(words.swapped, ""), ["Traded with a friend!"]);
 
 	await settled();
 	shown = offers.slice(1);

@@ -27,7 +27,7 @@ test("the stage shows only a burst's latest meetings, and drops a withdrawn name
 	graph.put(winner), stage.medal(winner);
 	next(), look();
 	next(), look();
-	equal(seen, ["Pins swapped! P1 P999", "Pins swapped! P1 P1000", "Pins swapped! P1 Someone", "Gold medal! P1", "New friendships: 500"]);
+	equal(seen, ["New friends! P1 P999", "New friends! P1 P1000", "New friends! P1 Someone", "Gold medal! P1", "New friendships: 500"]);
 }, "/check?lang=en");
 
 test("the stage spaces out a burst of finds, and drops a withdrawn finder or edition", () => {

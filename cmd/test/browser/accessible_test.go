@@ -226,7 +226,12 @@ func TestAccessible(t *testing.T) {
 	v.sees("This browser has no camera")
 	v.checkView("scan without a camera")
 	for _, view := range []struct{ name, sees, opens string }{
-		{"Friends", "6 friends", ""}, {"List", "Met ", "Mei"}, {"Awards", "Around you", ""}, {"Steps", "steps today", ""}, {"Me", "Support ID", ""},
+		{"Friends", "6 friends", ""},
+		{"List", "Met ", "Mei"},
+		{"Collection", "Backgrounds", ""},
+		{"Ranking", "Around you", ""},
+		{"Steps", "steps today", ""},
+		{"Me", "Support ID", ""},
 	} {
 		v.press(view.name)
 		v.sees(view.sees)
@@ -358,9 +363,15 @@ func TestKeyboard(t *testing.T) {
 	v.sees("Hello!")
 	v.keys("\u001b")
 	v.until(`!document.querySelector("dialog") && document.activeElement.innerText.trim() === "Bob"`)
-	v.tabTo("Awards")
+	v.tabTo("Collection")
+	v.keys("\r")
+	v.sees("Backgrounds")
+	v.tabTo("Ranking")
 	v.keys("\r")
 	v.sees("Around you")
+	v.until(`document.activeElement.hash === "#ranking"`)
+	evaluate[bool](v.window, `history.back() ?? true`)
+	v.until(`document.activeElement.hash === "#awards"`)
 	v.until(`document.querySelector(".gallery button")?.checkVisibility()`)
 	v.tabTo("Aquatics")
 	v.keys(" ")

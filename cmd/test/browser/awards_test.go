@@ -151,12 +151,12 @@ func TestCompanionCelebrates(t *testing.T) {
 
 	v.browse("about:blank", v.address+"#awards")
 	v.holdBanner()
-	v.sees("Around you")
+	v.sees("Backgrounds")
 	w.Befriend(t, ana, others[4])
 	v.celebrates("Baseball/Softball") // and nothing from before the reload
 	evaluate[string](v.window, `location.hash = "#tap=any"`)
 	v.until(`document.querySelector(".connect").checkVisibility() && !document.querySelector(".celebration").checkVisibility()`)
-	v.press("Awards")
+	v.press("Collection")
 	v.celebrates("Baseball/Softball")
 	for motion, want := range map[string]string{"reduce": "none", "no-preference": "celebration-pop"} {
 		v.setMotion(motion)
@@ -213,11 +213,11 @@ func TestCompanionAwardsFit(t *testing.T) {
 	for _, lang := range []string{"ja", "fr", "en"} {
 		// With an empty record, the page celebrates every award again.
 		evaluate[bool](v.window, fmt.Sprintf(`import("/web/lib/store.js").then(store => store.change(c => c.put(["celebrated", %q], []))).then(() => true)`, star.Wearer))
-		v.browse("http://" + at + "/?lang=" + lang + "#awards")
+		v.browse("http://" + at + "/?lang=" + lang + "#ranking")
 		v.holdBanner()
 		v.until(`document.querySelectorAll(".celebration li").length === 4`)
 		v.until(`[...document.querySelectorAll(".board bdi")].some(e => e.textContent === "ليلى حداد" && e.matches(":dir(rtl)"))`)
-		for _, view := range [][2]string{{"awards", ".medals"}, {"steps", ".days li"}} {
+		for _, view := range [][2]string{{"ranking", ".standing .board"}, {"awards", ".medals"}, {"steps", ".days li"}} {
 			evaluate[string](v.window, fmt.Sprintf(`location.hash = %q`, view[0]))
 			v.until(fmt.Sprintf(`document.querySelector(%q)?.checkVisibility()`, view[1]))
 			for _, size := range []string{"200%", "100%"} {

@@ -24,12 +24,12 @@ func TestAway(t *testing.T) {
 	star := star(t, w, 10)
 	v := wear(startBrowser(ctx, t), t, at, star)
 	guest{visitor: v}.hasFriends(10) // the views must not cache an earlier state
-	for _, view := range [][2]string{{"Friends", "10 friends"}, {"Awards", "Around you"}, {"Steps", "steps today"}, {"Me", "My devices"}} {
+	for _, view := range [][2]string{{"Friends", "10 friends"}, {"Collection", "Backgrounds"}, {"Steps", "steps today"}, {"Me", "My devices"}} {
 		v.press(view[0])
 		v.sees(view[1])
 	}
 	v.until(`navigator.serviceWorker.getRegistration().then(r => r?.active?.state === "activated")`)
-	v.press("Awards")
+	v.showView("ranking")
 	v.until(usable(".board td", "true")) // so that the leaderboard is stored too
 
 	w.Stop()
@@ -39,7 +39,7 @@ func TestAway(t *testing.T) {
 	v.sees("No connection. You can still scan")
 	v.sees("10 friends")
 	v.sees("Noah Fischer")
-	v.press("Awards")
+	v.press("Collection")
 	v.press("Archery")
 	v.sees("Saved. Your pin changes when you are back online.")
 	v.openMe("card")

@@ -109,7 +109,7 @@ func TestCompanionBranding(t *testing.T) {
 	v.celebrates("Gopher")
 	v.press("Use it")
 	v.until(`document.querySelector(".celebration").innerText.includes("In use")`)
-	v.press("Awards")
+	v.press("Collection")
 	v.sees("2 / 3")
 	v.showsBrand("GopherConf Lisbon", "#ffcc00")
 	v.showsGallery("Pastel de Belém", "Gopher", "Elétrico 28")

@@ -110,7 +110,7 @@ func TestCompanionShares(t *testing.T) {
 	v.press("unblock")
 	v.sees("nobodyBlocked")
 
-	for _, words := range []string{"views.awards", "certificate", "full"} {
+	for _, words := range []string{"views.collection", "certificate", "full"} {
 		v.visitor.press(v.text(words))
 	}
 	v.sees("check")

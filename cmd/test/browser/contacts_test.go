@@ -366,8 +366,9 @@ func TestCompanionIntroduction(t *testing.T) {
 	v.until(usable(`a[href="#tap"]`, `e.innerText === "Show my QR code"`))
 	v.picture("contacts-empty")
 
-	// A wearer without a step counter has no Steps tab, and its address opens the home screen.
+	// A wearer without a step counter has no Steps section, and its address opens the first one.
 	v.browse("about:blank", v.address+"#steps")
-	guest{visitor: v}.atHome()
-	v.wantTexts("nav a", "Pin", "Friends", "Awards", "Me")
+	v.until(usable(".medals", "true"))
+	v.wantTexts(".sections a", "Awards", "Ranking")
+	v.wantTexts("nav a", "Pin", "Friends", "Collection", "Me")
 }

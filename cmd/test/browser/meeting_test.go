@@ -126,7 +126,6 @@ func TestCompanionMeeting(t *testing.T) {
 	v := startVenue(t, camera.Option())
 	ana, ben := v.invited("en", "Ana Silva", "ana@example.org"), v.invited("fr", "Ben Okafor", "ben@example.org")
 	ana.capture("home")
-	ana.until("!" + usable(`nav [href="#steps"]`, "true"))
 
 	t.Log("The main buttons exchange names and contacts")
 	first := ana.displayedCode()

@@ -172,7 +172,7 @@ func TestCompanionModeration(t *testing.T) {
 	closeWall()
 
 	t.Log("A leaderboard row and a request can be reported")
-	reporter.press("views.awards")
+	reporter.press("views.ranking")
 	reporter.until(usable(".board .flag", `e.ariaLabel === "Report: Cleo"`))
 	reporter.tabTo("Report: Cleo")
 	reporter.picture("report-leaderboard")
@@ -190,7 +190,7 @@ func TestCompanionModeration(t *testing.T) {
 
 	t.Log("A report and a block that are made offline survive a reload. So does a report about someone who is erased meanwhile. A refused one stays listed")
 	reporter.goOffline()
-	reporter.press("views.awards")
+	reporter.press("views.ranking")
 	reporter.click(usable(".board .flag", `e.ariaLabel === "Report: Doris"`))
 	reporter.sendReport("OTHER", "Too late", false, "waiting")
 	direct := e.OperatorToken(t, "support", "direct")

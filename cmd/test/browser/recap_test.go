@@ -124,7 +124,7 @@ func TestCompanionRecap(t *testing.T) {
 	v.browse(v.address)
 	v.click(usable(`.closing a[href="#recap"]`, "true"))
 
-	const facts = " pin collection at GopherConf Lisbon: 1 pin, 2 of 3 backgrounds."
+	const facts = " recap of GopherConf Lisbon: 1 friend, 2 of 3 backgrounds."
 	anonymous := []string{"GopherConf Lisbon", "pin", "1", "backgrounds", "2", "/3"}
 	v.showsRecap("Ana Sousa’s"+facts, slices.Insert(slices.Clone(anonymous), 1, "Ana Sousa")...)
 	v.checkView("recap")
@@ -202,25 +202,25 @@ func TestCompanionRecapPictures(t *testing.T) {
 	}
 	const arabic = "عبد الرحمن بن محمد بن خلدون الحضرمي (ابن خلدون) التونسي الإشبيلي"
 	for _, tt := range []struct{ sample, lang, wearer, alt, rightToLeft string }{
-		{"0", "en", `friends: 0, name: "Mei", event: "Harbour Meetup", collectibles: 1`, "Mei’s pin collection at Harbour Meetup: 0 pins, 1 of 12 backgrounds.", ""},
-		{"1", "en", `friends: 1, name: "", event: "DevDays", ` + colours("#0a8f7a"), "My pin collection at DevDays: 1 pin.", ""},
+		{"0", "en", `friends: 0, name: "Mei", event: "Harbour Meetup", collectibles: 1`, "Mei’s recap of Harbour Meetup: 0 friends, 1 of 12 backgrounds.", ""},
+		{"1", "en", `friends: 1, name: "", event: "DevDays", ` + colours("#0a8f7a"), "My recap of DevDays: 1 friend.", ""},
 		{
 			"7", "ja", `friends: 7, name: "山田 太郎", event: "東京デザイン会議", teams: 2, collectibles: 3, ` + colours("#d6204b"),
-			"東京デザイン会議で山田 太郎さんが集めたピン：ピン 7、チーム 24個中2個、背景 12個中3個。", "",
+			"東京デザイン会議での山田 太郎さんの思い出：友だち 7、チーム 24個中2個、背景 12個中3個。", "",
 		},
 		{
 			"24", "en", `friends: 24, name: "Ben Okafor", event: "Lisbon Summit", teams: 7, medals: 2, collectibles: 8`,
-			"Ben Okafor’s pin collection at Lisbon Summit: 24 pins, 7 of 24 teams, Silver medal, 8 of 12 backgrounds.", "",
+			"Ben Okafor’s recap of Lisbon Summit: 24 friends, 7 of 24 teams, Silver medal, 8 of 12 backgrounds.", "",
 		},
 		{
 			"60", "en", `friends: 60, name: "` + arabic + `", event: "GopherConf", medals: 3, collectibles: 12, steps: [9000, 3500], ` + colours("#ffcc00"),
-			arabic + "’s pin collection at GopherConf: 60 pins, Gold medal, 12 of 12 backgrounds, 12,500 steps.", arabic,
+			arabic + "’s recap of GopherConf: 60 friends, Gold medal, 12 of 12 backgrounds, 12,500 steps.", arabic,
 		},
 		{
 			"1000", "fr", `friends: 1000, name: "Marie-Charlotte de La Rochefoucauld-Montmorency d’Estaing", teams: 24, traded: 40, medals: 3, collectibles: 12,
 				event: "Rencontres internationales des métiers du numérique et de la création", steps: Array(14).fill(20000), moreDays: "next", ` + colours("#6a2fd0"),
-			"Rencontres internationales des métiers du numérique et de la création, les pin’s de Marie-Charlotte de La Rochefoucauld-Montmorency d’Estaing\u00a0: " +
-				"1\u202f000 pin’s, 24 sur 24 équipes, 40 pin’s à échanger, Médaille d’or, 12 sur 12 fonds, 280\u202f000 pas en 14 jours.", "",
+			"Rencontres internationales des métiers du numérique et de la création, le récap de Marie-Charlotte de La Rochefoucauld-Montmorency d’Estaing\u00a0: " +
+				"1\u202f000 amis, 24 sur 24 équipes, 40 pin’s à échanger, Médaille d’or, 12 sur 12 fonds, 280\u202f000 pas en 14 jours.", "",
 		},
 	} {
 		if address := server.URL + "/check?lang=" + tt.lang; address != v.address {

@@ -41,7 +41,7 @@ func TestBrowserStorageOfKeepsake(t *testing.T) {
 				}
 			}
 			if want.Place != "" {
-				b.ClickElement(first(`[href="#trade"]`))
+				b.ClickElement(first(`[href="#collection"]`))
 				b.Wait(withText(".series .owned", want.Place) + `.innerText.includes("No. 1 of 2")`)
 			}
 		}

@@ -107,7 +107,7 @@ func writeMideventPages(t *testing.T, dir string) mideventPagesResults {
 	e.announce(object{"text": readAnnouncement})
 	b.ClickElement(first("#announcement .close"))
 
-	b.ClickElement(first(`nav [href="#trade"]`))
+	b.ClickElement(first(`nav [href="#trade"], nav [href="#collection"]`)) // 7c49fcf has a Trade tab
 	b.failCalls("OpenPack")
 	b.ClickElement(first(".packs .act"))
 	b.stores("opening pack")

@@ -68,7 +68,7 @@ Near misses: 1
   Acme UK  invitations: 1  resembles: Acme
 `
 	got := harness.MustRun(t, admin("teams", list, "--skip", "Paid=no")...)
-	if !strings.HasPrefix(got, want) || !strings.Contains(got, "delete the skipped rows") || !strings.Contains(got, "nobody can complete the album") {
+	if !strings.HasPrefix(got, want) || !strings.Contains(got, "delete the skipped rows") || !strings.Contains(got, "Nobody can collect the pin") {
 		t.Errorf("got:\n%s\nwant notices after:\n%s", got, want)
 	}
 

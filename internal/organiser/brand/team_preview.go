@@ -220,7 +220,7 @@ func memberNotices(p *gatewayv1.PreviewTeamsResponse_builder, anyInvited bool) (
 		}
 		notices = append(notices, notice.Notice{
 			Code: "teams_without_members", Count: n,
-			Text: "Nobody can collect the pin of a team without members, so nobody can complete the album. " + remedy,
+			Text: "Nobody can collect the pin of a team without members. " + remedy,
 		})
 	}
 	guests := 0

@@ -27,7 +27,7 @@ The organiser's console (this link signs in one browser; keep it private):
 `
 
 const showcaseLinks = `
-Start here. %[4]s has collected %[5]d pins and is about to meet someone.
+Start here. %[4]s has %[5]d friends and is about to meet someone.
 To be that attendee, open this link and press "Recover my account":
   %[1]s/#pin=%[2]s
 Then, in the same browser, open the link on %[6]s's badge:

@@ -14,7 +14,7 @@ import (
 	logv1 "pinfold/proto/pinfold/log/v1"
 )
 
-const tradingLinks = `%[2]s also has packs to open and an offer to answer. Friends accept the swaps that they can.
+const tradingLinks = `%[2]s also has packs to open and an offer to answer. Friends accept the trades that they can.
 To collect a place pin, open the link on its sign:
   %[1]s/#place=%[3]s
 `

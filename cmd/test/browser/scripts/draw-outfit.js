@@ -13,7 +13,7 @@ async (outfit, lockArea) => {
 			lines.push({ text, direction: this.direction, left: x - m.width / 2, right: x + m.width / 2, top: y - m.actualBoundingBoxAscent + 1, bottom: y + m.actualBoundingBoxDescent - 1 });
 			fillText.call(this, text, x, y, width);
 		};
-		const canvas = await draw({ name: "", medal: 0, medalName: "", link: "", caption: "Scan to swap pins", ...outfit });
+		const canvas = await draw({ name: "", medal: 0, medalName: "", link: "", caption: "Scan to meet me", ...outfit });
 		const [left, top, right, bottom] = id === "lock" ? lockArea : [0, 0, canvas.width, canvas.height];
 		const visible = (x, y) => id.startsWith("round") ? Math.hypot(x - 180, y - 180) < 174 : left <= x && x <= right && top <= y && y <= bottom;
 		pictures[id] = {
