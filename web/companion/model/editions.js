@@ -1,11 +1,15 @@
 /** Computes the album of trading pins and the best swaps from the event's editions and the wearer's holdings. */
 
+import { closingDay } from "./calendar.js";
+
 /**
  * @import { Edition, Series, Spares } from "../../lib/messages.js"
  * @import { State } from "./store.js"
  *
  * An edition with its series, which a place pin lacks, and the numbers of the wearer's copies in ascending order.
- * @typedef {Edition & { series?: Series, numbers: number[], when: "past" | "now" | "future" }} Entry
+ * It is withdrawn if it was taken out of the packs, or if the event closes before its first day.
+ * @typedef {Edition & { series?: Series, numbers: number[], when: "past" | "now" | "future", withdrawn: boolean }} Entry
+ * @typedef {{ series?: Series, entries: Entry[], needed: Entry[] }} Page a series or the places, with the pins that complete it
  * @typedef {{ give: Entry, get: Entry }} Swap
  */
 
@@ -16,14 +20,20 @@ const whenOf = ({ firstDay, lastDay }, today) => firstDay > today ? "future" : l
  * Returns every edition by id, in the organiser's order. It is empty if trading is off and the wearer has no copy.
  * @param {State} state @returns {Map<number, Entry>}
  */
-export function entriesOf({ editions, holdings }) {
+export function entriesOf({ editions, games, holdings }) {
 	/** @type {Map<number, Entry>} */
 	const entries = new Map();
 	if (!editions || !holdings || !editions.on && !holdings.copies.length) return entries;
+	const lastDay = closingDay({ games });
 	for (const series of editions.series) {
-		for (const edition of series.editions) entries.set(edition.id, { ...edition, series, numbers: [], when: whenOf(series, holdings.day) });
+		for (const edition of series.editions) {
+			const withdrawn = !edition.weight || series.firstDay > lastDay;
+			entries.set(edition.id, { ...edition, series, numbers: [], when: whenOf(series, holdings.day), withdrawn });
+		}
 	}
-	for (const place of editions.places) entries.set(place.id, { ...place, numbers: [], when: whenOf(place, holdings.day) });
+	for (const place of editions.places) {
+		entries.set(place.id, { ...place, numbers: [], when: whenOf(place, holdings.day), withdrawn: place.firstDay > lastDay });
+	}
 	for (const { edition, number } of holdings.copies) entries.get(edition)?.numbers.push(number);
 	return entries;
 }
@@ -31,16 +41,33 @@ export function entriesOf({ editions, holdings }) {
 /** @param {Entry} entry */
 export const isOwned = ({ numbers }) => numbers.length > 0;
 
+/** The pins that complete a page. A series needs only its common pins, unless all its pins are rare. @param {Entry[]} entries */
+function neededOf(entries) {
+	const available = entries.filter(entry => !entry.withdrawn);
+	return entries.some(entry => entry.series && !entry.limit) ? available.filter(entry => !entry.limit) : available;
+}
+
+/** @param {Page} page */
+export const isComplete = ({ needed }) => needed.length > 0 && needed.every(isOwned);
+
+/** The series that the wearer has completed. @param {Map<number, Entry>} entries @returns {Page[]} */
+export const completePages = entries => albumPages(entries).pages.filter(page => page.series && isComplete(page));
+
 /**
  * Returns the album's pages: the current series, the places, and then the other series, newest first. A future series stays a secret,
- * unless the wearer has one of its pins. `next` is the first of those secrets.
+ * unless the wearer has one of its pins. `next` is the first of those secrets. Only its owners see a withdrawn pin.
  * @param {Map<number, Entry>} entries
  */
 export function albumPages(entries) {
 	/** @type {Map<Series | undefined, Entry[]>} */
 	const groups = new Map();
 	for (const entry of entries.values()) groups.set(entry.series, [...groups.get(entry.series) ?? [], entry]);
-	const all = Array.from(groups, ([series, list]) => ({ series, entries: list, rank: !series ? 1 : list[0].when === "now" ? 0 : 2 }));
+	const all = Array.from(groups, ([series, list]) => ({
+		series,
+		entries: list.filter(entry => !entry.withdrawn || isOwned(entry)),
+		needed: neededOf(list),
+		rank: !series ? 1 : list[0].when === "now" ? 0 : 2,
+	})).filter(page => page.entries.length > 0);
 	const secret = all.filter(page => page.series && page.entries[0].when === "future" && !page.entries.some(isOwned));
 	return {
 		pages: all.filter(page => !secret.includes(page)).sort((a, b) => a.rank - b.rank || (b.series?.number ?? 0) - (a.series?.number ?? 0)),

@@ -5,7 +5,10 @@ import { editSigns, holdSign, signCode } from "./address.js";
 import { callTimeoutMs } from "./scans.js";
 import { serialize } from "./serialize.js";
 
-/** @typedef {{ edition: number, number: number, again: boolean, refusal: string }} Outcome number is 0 if the visit gave no copy */
+/**
+ * number is 0 if the visit gave no copy. early means that the event had not opened.
+ * @typedef {{ edition: number, number: number, again: boolean, refusal: string, early?: boolean }} Outcome
+ */
 
 /** A scan is sent without its time for this long, because an older gateway rejects the field. */
 const freshMs = 10_000;
@@ -64,7 +67,8 @@ export class Signs {
 			error => {
 				// A scan with a time waits for an upgraded gateway.
 				if (!(error instanceof Refused && (error.metadata.refusal || error.code === "invalid_argument" && !scannedMs))) throw error;
-				return { edition: Number(error.metadata.edition ?? 0), number: 0, again: false, refusal: error.metadata.refusal ?? "UNKNOWN_EDITION" };
+				const { edition = 0, refusal = "UNKNOWN_EDITION", early } = error.metadata;
+				return { edition: Number(edition), number: 0, again: false, refusal, early: !!early };
 			});
 		const dependsOnTime = ["WRONG_DAY", "CLOSED"].includes(outcome.refusal);
 		const left = await editSigns(signs => signs.filter(sign => sign.code !== code || dependsOnTime && sign.deviceMs !== scan.deviceMs));

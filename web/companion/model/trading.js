@@ -2,6 +2,7 @@
 
 import { Refused, persist, sleep } from "../../lib/api.js";
 import { Resource } from "../../lib/ui/resource.js";
+import { nextPackDay } from "./calendar.js";
 import { copyToGive, entriesOf, isOwned } from "./editions.js";
 
 /**
@@ -42,10 +43,10 @@ export class Trading {
 		this.#store = store;
 	}
 
-	/** The editions by id. It is the same map until the editions or the holdings change. */
+	/** The editions by id. It is the same map until the editions, the dates or the holdings change. */
 	get entries() {
 		const { state } = this.#store, cached = this.#cache.state;
-		if (state.editions !== cached.editions || state.holdings !== cached.holdings) this.#cache = { state, entries: entriesOf(state) };
+		if (state.editions !== cached.editions || state.games !== cached.games || state.holdings !== cached.holdings) this.#cache = { state, entries: entriesOf(state) };
 		return this.#cache.entries;
 	}
 
@@ -106,9 +107,11 @@ export class Trading {
 		return this.entries.get(ended?.copy?.edition ?? 0);
 	}
 
-	/** Whether the newest friend has earned the wearer a pack. */
+	/** Whether the newest friend has earned the wearer a pack that they can open before closing. */
 	get earnedPack() {
-		return !this.barred && this.hasSeries && this.#earnedMs > (this.#store.state.met?.atMs ?? Infinity) - streamLagMs;
+		const { state } = this.#store;
+		const canOpen = !this.barred && !!state.holdings?.packs && !!nextPackDay(state, { after: state.holdings.packs - 1 });
+		return canOpen && this.#earnedMs > (state.met?.atMs ?? Infinity) - streamLagMs;
 	}
 
 	/** Follows the store until the signal aborts. @param {AbortSignal} signal */
@@ -208,6 +211,11 @@ export class Trading {
 		return this.#spares.get("")?.value?.issued[edition];
 	}
 
+	/** How many copies of a paced edition packs can still hold today, once that is loaded. @param {number} edition */
+	pool(edition) {
+		return this.#spares.get("")?.value?.pool?.[edition]; // an older gateway sends no pool
+	}
+
 	/**
 	 * Loads the spares of one friend, or else those of all and the counts of copies. It does so if the last response is old, or if the
 	 * wearer's pins or friends have changed. After a failure, that response stays.
@@ -217,11 +225,11 @@ export class Trading {
 		if (this.barred) return;
 		if (!this.#app.online) return this.#requested.clear();
 		const last = this.#requested.get(friend);
-		const basis = JSON.stringify([this.#store.state.holdings?.copies, this.#store.friends.length]);
+		const basis = JSON.stringify([this.#store.state.holdings?.copies, this.#store.state.holdings?.day, this.#store.friends.length]);
 		if (last?.basis === basis && Math.abs(Date.now() - last.atMs) < maxAgeMs[opened ? "opened" : "shown"]) return;
 		this.#requested.set(friend, { atMs: Date.now(), basis });
 		const spares = this.#spares.get(friend) ?? new Resource(() => this.#app.call("TradingService/ListSpares", { friend }));
 		this.#spares.set(friend, spares);
-		void spares.refresh();
+		void (last?.basis === basis ? spares.poll() : spares.refresh());
 	}
 }

@@ -1,4 +1,4 @@
-/** Announces new backgrounds and medals, once per device, in a banner that closes automatically. */
+/** Announces new backgrounds, medals and completed series, once per device, in a banner that closes automatically. */
 
 import { collectible, collectibleName, loadBrand, refreshBrand } from "../../lib/brand.js";
 import "../../lib/face.js";
@@ -11,6 +11,7 @@ import words from "../../words/awards.js";
 import { serialize } from "../model/serialize.js";
 import { backgroundStatus, medalName, shareMedal } from "./awards.js";
 import { find } from "./screen.js";
+import { completedText, drawCompleted, takeCompleted } from "./trade-complete.js";
 import { ribbonOf, wear, wearStatus, wornDesign } from "./wearing.js";
 
 /** @param {string} id of an award @returns {id is import("../model/actions.js").Medal} */
@@ -50,6 +51,8 @@ export function celebrations(visit) {
 	const { app, signal, store } = visit;
 	/** The IDs in the banner. @type {string[]} */
 	let shown = [];
+	/** The series in the banner. @type {import("../model/editions.js").Page[]} */
+	let completed = [];
 	/** The awards that were last compared with the celebrated ones. @type {string | undefined} */
 	let checked;
 	/** The background that was last chosen in the banner. */
@@ -60,6 +63,7 @@ export function celebrations(visit) {
 	function close() {
 		if (document.activeElement?.closest(".celebration")) find("main").focus({ preventScroll: true });
 		shown = [];
+		completed = [];
 		choice = "";
 		news = "";
 	}
@@ -98,10 +102,12 @@ export function celebrations(visit) {
 		onpointerdown: restartTimer,
 		onanimationend: event => event.target === event.currentTarget && close(),
 		onkeydown: event => event.key === "Escape" && close(),
-	}, h("ul", {}, shown.map(drawAward)), button("×", { ariaLabel: `${words.close}: ${words.newAwards}`, run: close }));
+	},
+	h("ul", {}, completed.map(page => drawCompleted(visit, page)), shown.map(drawAward)),
+	button("×", { ariaLabel: `${words.close}: ${words.newAwards}`, run: close }));
 
 	// Screen readers announce changes only in a live region that already exists.
-	const draw = () => [h("p", { role: "status", className: "unseen" }, news || choiceStatus()), shown.length > 0 && drawBanner()];
+	const draw = () => [h("p", { role: "status", className: "unseen" }, news || choiceStatus()), shown.length + completed.length > 0 && drawBanner()];
 
 	/** @param {string[]} fresh */
 	function add(fresh) {
@@ -116,7 +122,7 @@ export function celebrations(visit) {
 		redraw();
 	}, { signal });
 
-	return serialize(async () => {
+	const checkAwards = serialize(async () => {
 		const { wearer } = app;
 		const held = store.state.awards && heldIn(store.state.awards);
 		if (!held || held.join() === checked || !wearer) return;
@@ -127,7 +133,16 @@ export function celebrations(visit) {
 		checked = held.join();
 		shown = shown.filter(id => held.includes(id));
 		if (fresh.length > 0) add(fresh);
-		if (!shown.length) close();
+		if (!shown.length && !completed.length) close();
 		redraw();
 	});
+
+	return () => {
+		checkAwards();
+		const fresh = takeCompleted(visit);
+		if (!fresh.length) return;
+		completed = [...fresh, ...completed];
+		news = completedText(fresh);
+		restartTimer();
+	};
 }

@@ -5,6 +5,7 @@ import { confirmDanger } from "../../lib/ui/dialog.js";
 import { h } from "../../lib/ui/draw.js";
 import friendWords from "../../words/friends.js";
 import words from "../../words/keepsake.js";
+import { completePages } from "../model/editions.js";
 import { contactsOf } from "../model/waiting.js";
 import { saveButton } from "./contact.js";
 import { downloadHelp } from "./download.js";
@@ -12,6 +13,7 @@ import { addressOf } from "./earlier.js";
 import { eventLinks } from "./links.js";
 import { recapLink } from "./schedule.js";
 import { actionMenu, dateTime } from "./screen.js";
+import { completedText } from "./trade-complete.js";
 import { ownPin } from "./wearing.js";
 
 const { count, no } = friendWords;
@@ -28,6 +30,7 @@ const { count, no } = friendWords;
 export function keepsakeHome(visit, { why, back, remove, signIn }) {
 	const { store } = visit;
 	const [title, text] = words.why[why];
+	const completed = completedText(completePages(visit.trading.entries));
 	const menu = { className: "exports" };
 
 	async function confirmRemoval() {
@@ -39,7 +42,10 @@ export function keepsakeHome(visit, { why, back, remove, signIn }) {
 			h("h1", {}, title),
 			h("p", {}, text, " ", store.updatedMs > 0 && words.updated({ date: dateTime(store.updatedMs) }))),
 		why === "reopened" && signIn && actionMenu(action => button(words.signIn, { className: "act", action, run: signIn }), menu),
-		h("a", { href: "#friends", className: "felt" }, ownPin(visit), h("strong", {}, count({ n: store.friends.length }))),
+		h("a", { href: "#friends", className: "felt" },
+			ownPin(visit),
+			h("strong", {}, count({ n: store.friends.length })),
+			completed && h("b", { className: "chip rare" }, completed)),
 		actionMenu(action => [
 			contactsOf(visit).length > 0 && saveButton(visit, { place: "keepsake", action }),
 			recapLink(),

@@ -5,7 +5,6 @@ import { pinImage } from "../../lib/ui/pins.js";
 import companionWords from "../../words/companion.js";
 import friendWords from "../../words/friends.js";
 import meetingWords from "../../words/meeting.js";
-import tradeWords from "../../words/trading.js";
 import { albumOf, teamOf } from "../model/album.js";
 import { recentlyMet } from "../model/sync.js";
 import { findPerson, idOf, isWaiting } from "../model/waiting.js";
@@ -14,6 +13,8 @@ import { downloadHelp } from "./download.js";
 import { pinsOf, sharedContacts } from "./friend.js";
 import { noteField } from "./note.js";
 import { actionMenu, find } from "./screen.js";
+import { nextStep } from "./trade-home.js";
+import { friendTrade } from "./trade-offers.js";
 import { emptyPin, waitingName, waitingStatus } from "./waiting.js";
 
 /**
@@ -28,6 +29,9 @@ const inUseMs = 15_000;
 /** How long the card shows a scanned person. */
 const scannedForMs = 5 * 60_000;
 
+/** Whether a pack or a sheet covers the card. Closing it returns to the same person. */
+const isCovered = () => !!document.querySelector(".tap:not([hidden]) .meeting") && !!document.querySelector("dialog.reveal, dialog.sheet");
+
 /** Says that a friend brought a team's pin, or returns "". @param {Friend} friend @param {Visit["store"]} store */
 function teamNews(friend, store) {
 	const { friends, state: { account } } = store;
@@ -40,7 +44,7 @@ function teamNews(friend, store) {
 function recentPeople(visit) {
 	const { state, friends } = visit.store;
 	const { met } = state;
-	const expires = !document.activeElement?.closest(".meeting"); // not while a note is being written
+	const expires = !isCovered() && !document.activeElement?.closest(".meeting"); // not while a note is being written
 	if (met?.scanned) {
 		const person = (!expires || Date.now() - met.scanned.atMs < scannedForMs) && findPerson(visit, met.scanned.id);
 		return person ? [person] : [];
@@ -62,13 +66,13 @@ const drawWaiting = (visit, person) => [
 
 /** @param {Visit} visit @param {Friend} friend @param {Person[]} recent */
 function drawFriend(visit, friend, recent) {
-	const { store, trading } = visit;
+	const { store } = visit;
 	const isNew = !store.state.met?.scanned || recentlyMet(store.state).includes(friend.wearer);
 	const relation = isNew ? words.newFriend : words.alreadyFriends;
 	const title = recent.length > 1 ? h("a", { href: "#friends" }, words.newFriends({ n: recent.length })) : relation;
 	const number = store.friends.length - store.friends.indexOf(friend);
 	const organisation = friend.card?.organisation;
-	const news = isNew && [teamNews(friend, store), trading.earnedPack && tradeWords.earned].filter(Boolean).join(" · ");
+	const news = isNew && teamNews(friend, store);
 	const others = recent.flatMap(other => isWaiting(other) || other.erased || other.wearer === friend.wearer ? [] : [other]);
 	return [
 		h("div", { className: "person" },
@@ -76,7 +80,8 @@ function drawFriend(visit, friend, recent) {
 			h("div", {},
 				h("div", { className: "eyebrow" }, h("h2", {}, title), " ", h("span", {}, words.pinNumber({ n: number }))),
 				h("strong", {}, h("bdi", {}, nameOf(friend))),
-				h("small", {}, h("bdi", {}, organisation), organisation && news && " · ", news && h("b", {}, news)))),
+				h("small", {}, h("bdi", {}, organisation), organisation && news && " · ", news && h("b", {}, news)),
+				!friend.erased && nextStep(visit))),
 		h("div", {}, sharedContacts(visit, friend, { together: true })),
 	];
 }
@@ -138,7 +143,7 @@ export function meeting(visit, onswap) {
 		const shown = shownPerson();
 		const isNewest = !!shown && idOf(shown) === idOf(newest);
 		const canStay = !!shown && (isWaiting(shown) || recent.includes(shown));
-		held = !isNewest && canStay && (held || Date.now() - usedMs < inUseMs);
+		held = !isNewest && canStay && (held || isCovered() || Date.now() - usedMs < inUseMs);
 		if (!isNewest && !held) shownID = idOf(newest);
 
 		const atMs = store.state.met?.atMs ?? 0;
@@ -151,12 +156,13 @@ export function meeting(visit, onswap) {
 		const person = shownPerson();
 		if (!person) return undefined;
 		const sharesNothing = !hasLeft(person) && store.state.card && !visit.sharedCard.handles.length;
-		return h("div", { className: "meeting", onpointerdown: markUsed, oninput: markUsed },
+		return h("div", { className: "meeting", onpointerdown: markUsed, onkeydown: markUsed, oninput: markUsed },
 			h("button", { type: "button", className: "close", ariaLabel: words.close, onclick: close }, "×"),
 			isWaiting(person) ? drawWaiting(visit, person) : drawFriend(visit, person, recent),
 			h("div", { key: shownID }, drawControls(visit, person)),
 			sharesNothing && h("p", { className: "no-contact" }, words.youShareNoContact, " ", h("a", { href: "#me/card" }, words.editCard)),
-			held && h("button", { type: "button", className: "next", onclick: showNewest }, words.nextFriend({ name: nameOf(recent[0]) })));
+			held && h("button", { type: "button", className: "next", onclick: showNewest }, words.nextFriend({ name: nameOf(recent[0]) })),
+			!isWaiting(person) && h("div", { key: `trade ${person.wearer}` }, friendTrade(visit, person.wearer)));
 	}
 
 	addEventListener("hashchange", release, { signal: visit.signal });

@@ -16,6 +16,7 @@ import { restrictionButton, restrictionNotice } from "./restriction.js";
 import { pasteLink } from "./scan.js";
 import { closingNotice, whyNoTaps } from "./schedule.js";
 import { actionButton, actionMenu, find, problem } from "./screen.js";
+import { offersLine } from "./trade-home.js";
 
 /**
  * @import { Child } from "../../lib/ui/draw.js"
@@ -51,17 +52,17 @@ function drawOwner(visit, taps) {
 	return h("bdi", {}, linkName(visit) || words.myQR);
 }
 
-/** The number of requests takes the place of the hint, so that nothing moves. @param {Taps} taps */
-function drawControls(taps) {
+/** Requests, or else trade offers, take the place of the hint, so that nothing moves. @param {Visit} visit @param {Taps} taps */
+function drawControls(visit, taps) {
 	const { group } = taps;
-	const hasRequests = taps.state.received.length > 0;
+	const waiting = taps.state.received.length > 0 ? requestCount(taps) : offersLine(visit);
 	const hint = group ? words.groupCount({ n: group.accepted.length, minutes: Math.ceil(group.leftMs / 60_000) }) : words.scanMe;
 	return [
-		h("p", { className: "hint", role: "status", hidden: hasRequests }, hint),
-		hasRequests && requestCount(taps),
+		h("p", { className: "hint", role: "status", hidden: !!waiting }, hint),
+		waiting,
 		actionMenu(action => [
 			h("a", { href: "#scan", className: "act" }, words.scan),
-			button(group && hasRequests ? `${words.groupMode} (${group.accepted.length})` : words.groupMode, {
+			button(group && waiting ? `${words.groupMode} (${group.accepted.length})` : words.groupMode, {
 				role: "switch",
 				ariaChecked: String(!!group),
 				action,
@@ -123,7 +124,7 @@ export function offerPanel(visit, taps) {
 			reason && pinLink, // it can be redesigned before the event opens
 			h("p", { className: "notice", role: "status", hidden: !reason || visit.store.restriction === "suspended" }, reason),
 			reason && [restrictionNotice(visit), closingNotice(visit, "offer notice")],
-			!reason && h("div", { className: "offer" }, drawPass(pinLink), drawControls(taps)));
+			!reason && h("div", { className: "offer" }, drawPass(pinLink), drawControls(visit, taps)));
 	}
 
 	function drawLinks() {

@@ -79,9 +79,18 @@ function drawMore(pen, text, y) {
 	label.draw(x, y);
 }
 
+/** Draws a gold ribbon with notched ends. @param {Pen} pen @param {string} text @param {number} y */
+function drawRibbon(pen, text, y) {
+	const label = fit(pen, text, { size: 36, width: inner - 140, colour: night });
+	const half = label.width / 2 + 64;
+	const outline = [[-half, -30], [half, -30], [half - 22, 0], [half, 30], [-half, 30], [22 - half, 0]];
+	fillShape(pen, gold, path => outline.forEach(([dx, dy]) => path.lineTo(centre + dx, y + dy)));
+	label.draw(centre, y);
+}
+
 /** It rejects if the artwork cannot be loaded, or if the signal aborts. @param {Summary} summary @param {AbortSignal} signal */
 export async function drawRecap(summary, signal) {
-	const { event, name, caption, figures, teams, trading, collectibles, more } = summary;
+	const { event, name, caption, completed, figures, teams, trading, collectibles, more } = summary;
 	const { "--fill": fill = "#24448f", "--on-fill": onFill = "#ffffff" } = event.colours ?? {};
 	const [logo] = await Promise.all([loadLogo(event.logo), loadParts()]);
 	const pen = createPen(width, height);
@@ -91,6 +100,7 @@ export async function drawRecap(summary, signal) {
 	if (name) rows.push([116, top => fit(pen, name, { size: 76, wrapBelow: 46, width: inner, colour: white }).draw(centre, top + 52)]);
 	if (caption) rows.push([76, top => fit(pen, caption, { size: 44, weight: 600, width: inner, colour: gold }).draw(centre, top + 28)]);
 	if (figures.length) rows.push([164, top => drawFigures(pen, figures, top)]);
+	if (completed) rows.push([76, top => drawRibbon(pen, completed, top + 32)]);
 	if (teams.length + trading.length + collectibles.length) rows.push([104, top => drawShelf(pen, summary, top + 50)]);
 	let top = height - 32 - rows.reduce((sum, [rowHeight]) => sum + rowHeight, 0);
 	const panelTop = top - 30, pinsBottom = panelTop - 24;

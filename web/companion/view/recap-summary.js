@@ -8,6 +8,8 @@ import faceWords from "../../words/face.js";
 import words from "../../words/recap.js";
 import tradeWords from "../../words/trading.js";
 import { albumOf } from "../model/album.js";
+import { completePages } from "../model/editions.js";
+import { completedText } from "./trade-complete.js";
 import { wornDesign } from "./wearing.js";
 
 /**
@@ -25,6 +27,7 @@ import { wornDesign } from "./wearing.js";
  * @property {string} more how many other pins there are, such as "+850", or ""
  * @property {Pin[]} teams
  * @property {Pin[]} trading one of each edition, the rarest first
+ * @property {string} completed names the completed series, or is ""
  * @property {string[]} collectibles ids
  * @property {Figure[]} figures
  */
@@ -66,15 +69,17 @@ export function summarise(visit, named) {
 		more: pins.length > 0 && friends.length > pins.length ? `+${number(friends.length - pins.length)}` : "",
 		teams: album.collected.map(team => ({ team })),
 		trading: owned.sort((a, b) => (a.limit || Infinity) - (b.limit || Infinity) || 0).map(({ id, design }) => ({ design, edition: id })),
+		completed: completedText(completePages(visit.trading.entries)),
 		collectibles,
 		figures,
 	};
 }
 
 /** Returns the picture's alternative text. @param {Summary} summary */
-export function altText({ event, name, caption, figures }) {
+export function altText({ event, name, caption, completed, figures }) {
 	const facts = figures.map(({ label, value, total }) => value ? words.figure({ value: total ? words.outOf({ value, all: total }) : value, label }) : label);
 	if (caption) facts.unshift(words.figure({ value: 0, label: words.pins({ n: 0 }) }));
+	if (completed) facts.push(completed);
 	const values = { event: event.name, facts: facts.join(faceWords.comma) };
 	return name ? words.alt({ ...values, name }) : words.altUnnamed(values);
 }

@@ -24,6 +24,7 @@ import { closingNotice, untilClosingMs, whyNoTaps } from "./schedule.js";
 import { actionButton } from "./screen.js";
 import { suggestion } from "./suggestions.js";
 import { pinSwap } from "./swap.js";
+import { offersLine } from "./trade-home.js";
 import { wornDesign } from "./wearing.js";
 
 /**
@@ -124,6 +125,7 @@ export function tap(visit) {
 			h("div", { className: "news" },
 				!offer && restrictionNotice(visit), // the offer has its own
 				card,
+				(!taps || whyNoTaps(visit) || taps.state.received.length > 0) && offersLine(visit), // otherwise it is below the code
 				offer && hardware,
 				(!offer || !whyNoTaps(visit)) && closingNotice(visit, "home notice"), // otherwise it takes the place of the code
 				suggestion(visit, { belowMeeting: !!card }),

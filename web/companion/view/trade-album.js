@@ -5,24 +5,22 @@ import { locale } from "../../lib/words.js";
 import friendWords from "../../words/friends.js";
 import recapWords from "../../words/recap.js";
 import words from "../../words/trading.js";
-import { albumPages, bestSwap, isOwned } from "../model/editions.js";
+import { closingDay } from "../model/calendar.js";
+import { albumPages, bestSwap, isComplete, isOwned } from "../model/editions.js";
 import { bar } from "./bar.js";
 import { openSheet } from "./sheet.js";
 import { doneCard, freeFriends, holderCard, offerCard, otherParty, suggestionCard, tradeCards } from "./trade-offers.js";
 import { chip, daysText, friendOf, numberText, pageName, pinName, pinPicture } from "./trade-pin.js";
+import { canTrade, poolText, scarcity, sourceText } from "./trade-supply.js";
 
 /**
  * @import { TradeOffer } from "../../lib/messages.js"
- * @import { Entry } from "../model/editions.js"
+ * @import { Entry, Page } from "../model/editions.js"
  * @import { Visit } from "../model/visit.js"
- * @typedef {ReturnType<typeof albumPages>["pages"][number]} Page
  */
 
 /** How many friends with a spare a pin's sheet lists. */
 const friendsShown = 10;
-
-/** @param {Visit} visit */
-const canTrade = ({ finished, trading }) => !finished && !trading.barred;
 
 /** The friends who have a spare of a missing pin. @param {Visit} visit @param {Entry} entry */
 function holdersOf(visit, entry) {
@@ -30,26 +28,20 @@ function holdersOf(visit, entry) {
 	return visit.trading.spares.filter(({ has, wearer }) => has.includes(entry.id) && friendOf(visit, wearer));
 }
 
-/** How many copies of a limited edition are left, or how many there are if that is unknown. @param {Visit} visit @param {Entry} entry */
-function scarcity(visit, { id, limit, when }) {
-	const issued = visit.trading.issued(id);
-	if (issued === undefined || when === "past" || !canTrade(visit)) return words.limited({ n: limit });
-	return issued < limit ? words.left({ n: limit - issued, all: limit }) : words.noneLeft;
-}
+/** The days of a place or a series, without a last day that is after the closing. @param {Visit} visit @param {{ firstDay: string, lastDay: string }} days */
+const openDays = ({ store }, { firstDay, lastDay }) => daysText({ firstDay, lastDay: lastDay > closingDay(store.state) ? "" : lastDay });
 
 /** Says how to get a missing pin, or how to give an owned one. @param {Visit} visit @param {Entry} entry */
 function advice(visit, entry) {
 	if (!canTrade(visit)) return "";
 	if (isOwned(entry)) return words.howToGive;
-	const gone = entry.when === "past" || entry.limit > 0 && (visit.trading.issued(entry.id) ?? 0) >= entry.limit;
-	if (gone || !entry.series && visit.store.state.holdings?.visited.includes(entry.id)) return words.onlyFriends;
-	return entry.series ? words.inPacks : words.atPlace;
+	return sourceText(visit, entry);
 }
 
 /** @param {Visit} visit @param {Entry} entry */
 function drawPortrait(visit, entry) {
 	const { limit, numbers, series } = entry;
-	const facts = [pageName(series), !series && daysText(entry), limit > 0 && scarcity(visit, entry)];
+	const facts = [pageName(series), !series && openDays(visit, entry), limit > 0 && scarcity(visit, entry)];
 	return h("div", { className: isOwned(entry) ? "portrait" : "portrait locked" },
 		h("span", { className: "pins" }, pinPicture(entry)),
 		h("div", {},
@@ -97,7 +89,7 @@ function tileState(visit, entry) {
 	if (isOwned(entry)) return { className: "owned", detail: limit ? numberText(entry, numbers[0]) : "" };
 	if (holdersOf(visit, entry).length > 0) return { className: "locked available", detail: words.friendHas };
 	if (limit) return { className: "locked", detail: scarcity(visit, entry) };
-	return { className: "locked", detail: series ? "" : daysText(entry) };
+	return { className: "locked", detail: series ? "" : openDays(visit, entry) };
 }
 
 /** @param {Visit} visit @param {Entry} entry */
@@ -115,26 +107,29 @@ function drawTile(visit, entry) {
 }
 
 /** @param {Visit} visit @param {Page} page */
-function pageSubtitle(visit, { series, entries }) {
-	if (entries.every(isOwned)) return words.complete;
-	if (!series) return "";
-	const common = entries.filter(entry => !entry.limit);
-	if (common.length > 0 && common.every(isOwned)) return words.onlyRare;
-	return canTrade(visit) ? daysText({ ...series, firstDay: "" }) : "";
+function pageSubtitle(visit, page) {
+	if (isComplete(page)) return words.complete;
+	return page.series && canTrade(visit) ? openDays(visit, { ...page.series, firstDay: "" }) : "";
 }
 
 /** One series, or the places. @param {Visit} visit @param {Page} page */
 function drawPage(visit, page) {
-	const { series, entries } = page;
-	const owned = entries.filter(isOwned).length;
-	return h("div", { key: series?.number ?? "places", className: owned === entries.length ? "series complete" : "series" },
+	const { series, entries, needed } = page;
+	const owned = needed.filter(isOwned).length;
+	const extras = entries.filter(entry => !needed.includes(entry));
+	return h("div", { key: series?.number ?? "places", className: isComplete(page) ? "series complete" : "series" },
 		h("div", {},
 			h("h2", {},
 				h("bdi", {}, pageName(series)),
 				h("small", {}, pageSubtitle(visit, page)),
-				h("span", {}, recapWords.outOf({ value: owned, all: entries.length }))),
-			bar(owned / entries.length)),
-		h("ul", { className: "pinboard felt" }, entries.map(entry => drawTile(visit, entry))));
+				needed.length > 0 && h("span", {}, recapWords.outOf({ value: owned, all: needed.length }))),
+			needed.length > 0 && bar(owned / needed.length),
+			h("small", { className: "pool" }, poolText(visit, entries))),
+		h("ul", { className: "pinboard felt" }, [
+			...needed.map(entry => drawTile(visit, entry)),
+			extras.length > 0 && h("li", { key: "extras", className: "extras" }, words.extras),
+			...extras.map(entry => drawTile(visit, entry)),
+		]));
 }
 
 /** Announces the next series. @param {NonNullable<Entry["series"]>} series */

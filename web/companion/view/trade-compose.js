@@ -74,7 +74,8 @@ function pinsToGive({ trading }, friend) {
 function drawForm(visit, { friend, chosen, close }) {
 	const { has = [], lacks = [] } = visit.trading.sparesOf(friend) ?? {};
 	const mine = pinsToGive(visit, friend);
-	const album = albumPages(visit.trading.entries).pages.flatMap(page => page.entries);
+	const withdrawn = has.flatMap(id => visit.trading.entries.get(id) ?? []).filter(entry => entry.withdrawn && !isOwned(entry));
+	const album = [...albumPages(visit.trading.entries).pages.flatMap(page => page.entries), ...withdrawn];
 	const missing = album.filter(entry => !isOwned(entry) || entry.id === chosen.get).sort(preferring(has));
 	const give = mine.find(({ id }) => id === chosen.give);
 	const get = missing.find(({ id }) => id === chosen.get);

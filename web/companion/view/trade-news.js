@@ -1,9 +1,10 @@
 /** Announces offers, completed trades and the pins of places, on any screen. */
 
-import { h } from "../../lib/ui/draw.js";
+import { h, redraw } from "../../lib/ui/draw.js";
+import { pressEnded } from "../../lib/ui/press.js";
 import words from "../../words/trading.js";
 import { keyOf } from "../model/trading.js";
-import { hasToast, showToast } from "./screen.js";
+import { find, hasToast, showToast } from "./screen.js";
 import { doneSentence, otherParty } from "./trade-offers.js";
 import { friendName, naming, pinName } from "./trade-pin.js";
 import { showVisit } from "./trade-reveal.js";
@@ -25,14 +26,22 @@ function tradeToast(message, className) {
 	const remove = showToast(h("a", { key: "#trade", href: "#trade", className, onclick }, h("span", {}, message)));
 	function onclick() {
 		remove();
+		find("main").focus({ preventScroll: true });
 		scrollTo(0, 0);
 	}
+}
+
+/** Whether the visible part of the home screen shows this kind of news. A toast would cover the new friend's contact. @param {string} [className] */
+function isOnHomeScreen(className) {
+	if (!className) return false;
+	const cards = document.querySelectorAll(className === "trade-done" ? ".meeting .trade-done" : ".offers-line, .meeting .trade-received");
+	return Array.from(cards, card => card.getBoundingClientRect()).some(({ top, bottom }) => bottom > 0 && top < innerHeight - cardsHeight);
 }
 
 /** If the Trade tab's cards are on screen, only screen readers need the message. @param {Child} message @param {string} [className] */
 function announce(message, className) {
 	const seesCards = document.querySelector(".trading:not([hidden])") && scrollY <= cardsHeight;
-	if (seesCards) showToast(h("span", { className: "unseen" }, message), unseenMs);
+	if (seesCards || isOnHomeScreen(className)) showToast(h("span", { className: "unseen" }, message), unseenMs);
 	else tradeToast(message, className);
 }
 
@@ -56,7 +65,9 @@ export function tradeNews(visit) {
 		signWaited = signs.waiting;
 	}
 
-	return () => {
+	return async () => {
+		redraw();
+		await pressEnded(); // the messages depend on what the redraw shows
 		if (document.querySelector(".reveal[open], .connect:not([hidden])")) return;
 		const outcome = store.state.editions && store.state.holdings && signs.outcomes.shift();
 		if (outcome) return showVisit(visit, outcome);

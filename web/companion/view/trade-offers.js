@@ -5,6 +5,7 @@ import { component, h } from "../../lib/ui/draw.js";
 import { pinImage } from "../../lib/ui/pins.js";
 import common from "../../words/companion.js";
 import words from "../../words/trading.js";
+import { settleCrossed } from "../model/crossed.js";
 import { bestSwap, isOwned } from "../model/editions.js";
 import { failure } from "./screen.js";
 import { compose, mayGive, sendOffer } from "./trade-compose.js";
@@ -29,7 +30,9 @@ import { drawTerms, friendName, friendOf, getting, giving, naming, namingText, s
  */
 
 /** How often a friend's card checks whether their spares are due to be loaded again. */
-const checkSparesMs = 5_000;
+const checkSparesMs = 3_000;
+/** For this long after a meeting, each check loads them, because no stream reports that the friend has opened a pack. */
+const togetherMs = 120_000;
 
 /** @param {Visit} visit @param {TradeOffer} offer */
 export const otherParty = ({ app }, { sender, recipient }) => sender === app.wearer ? recipient : sender;
@@ -98,6 +101,11 @@ function receivedCard(visit, offer) {
 /** @param {Visit} visit @param {TradeOffer} offer */
 export const offerCard = (visit, offer) => offer.sender === visit.app.wearer ? sentCard(visit, offer) : receivedCard(visit, offer);
 
+/** @param {Visit} visit @param {string} friend @param {Swap} swap */
+async function sendSuggested(visit, friend, swap) {
+	if (await sendOffer(visit, friend, swap)) await settleCrossed(visit.trading, friend);
+}
+
 /**
  * Suggests a swap, or else only offers to choose the pins.
  * @param {Visit} visit @param {string} wearer @param {{ swap?: Swap, wanted?: number }} options @returns {Card}
@@ -109,7 +117,7 @@ export function suggestionCard(visit, wearer, { swap, wanted }) {
 	if (!swap) return card;
 	const terms = { give: giving(swap.give), get: getting(swap.get) };
 	const subject = `${wearer} ${subjectOf(terms)}`;
-	const send = { text: words.offerSwap, className: "act send", subject, run: () => sendOffer(visit, wearer, swap) };
+	const send = { text: words.offerSwap, className: "act send", subject, run: () => sendSuggested(visit, wearer, swap) };
 	return { ...card, terms, controls: [choose, send] };
 }
 
@@ -179,10 +187,12 @@ function followSpares(visit, friend, { list, signal }) {
 
 	function check() {
 		const isVisible = !document.hidden && !list.closest("[hidden]");
-		if (isVisible && friendOf(visit, friend)) trading.loadSpares({ friend });
+		const { wearers = [], atMs = 0, scanned } = store.state.met ?? {};
+		const together = (!!scanned || wearers.includes(friend)) && Date.now() - (scanned?.atMs ?? atMs) < togetherMs;
+		if (isVisible && trading.owned.length > 0 && friendOf(visit, friend)) trading.loadSpares({ friend, opened: together });
 	}
 
-	trading.loadSpares({ friend, opened: true });
+	if (trading.owned.length > 0) trading.loadSpares({ friend, opened: true });
 	store.addEventListener("change", check, { signal });
 	const timer = setInterval(check, checkSparesMs);
 	signal.addEventListener("abort", () => clearInterval(timer));

@@ -28,11 +28,14 @@ export const pageName = series => !series ? words.places : series.name || words.
 /** @param {Entry} entry @param {number} n the copy's number */
 export const numberText = ({ limit }, n) => limit ? words.numberOf({ n, all: limit }) : words.number({ n });
 
+/** @param {string} day */
+export const dayText = day => dayFormat.format(new Date(day));
+
 /** The days of a place or a series, or "". @param {{ firstDay: string, lastDay: string }} days */
 export function daysText({ firstDay, lastDay }) {
 	if (firstDay && lastDay) return dayFormat.formatRange(new Date(firstDay), new Date(lastDay));
-	if (firstDay) return words.from({ date: dayFormat.format(new Date(firstDay)) });
-	return lastDay && words.until({ date: dayFormat.format(new Date(lastDay)) });
+	if (firstDay) return words.from({ date: dayText(firstDay) });
+	return lastDay && words.until({ date: dayText(lastDay) });
 }
 
 /** An edition's pin. A rare one has a halo. @param {Entry} entry @param {Child} [mark] */

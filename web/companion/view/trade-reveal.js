@@ -1,4 +1,4 @@
-/** The full-screen dialogs in which new trading pins turn over: a pack, and the pin of a place. */
+/** The full-screen dialogs in which new trading pins turn over: a pack, the pin of a place, and a completed series. */
 
 import { Action, button } from "../../lib/ui/action.js";
 import { showDialog } from "../../lib/ui/dialog.js";
@@ -6,7 +6,7 @@ import { focus, h, redraw } from "../../lib/ui/draw.js";
 import common from "../../words/companion.js";
 import words from "../../words/trading.js";
 import { describe } from "./screen.js";
-import { chip, daysText, numberText, pinName, pinPicture } from "./trade-pin.js";
+import { chip, daysText, numberText, pageName, pinName, pinPicture } from "./trade-pin.js";
 
 /**
  * @import { Child } from "../../lib/ui/draw.js"
@@ -29,7 +29,7 @@ const turningPin = (entry, { number, mark, position = 0 }) => h("li", { key: `${
 /** @param {Entry} entry */
 const lockedPin = entry => h("li", { className: "locked" },
 	pinPicture(entry),
-	h("p", {}, h("bdi", {}, pinName(entry)), h("small", {}, daysText(entry))));
+	h("p", {}, h("bdi", {}, pinName(entry)), h("small", {}, !entry.withdrawn && daysText(entry))));
 
 /** Resolves when the dialog has closed. @param {Visit} visit @param {() => { title: string, pins: Child, status: string, next?: Child }} view */
 const showStage = (visit, view) => showDialog(close => {
@@ -52,7 +52,7 @@ function packPins({ trading }, { copies }) {
 	return known.map(({ entry, number, isNew }, position) => turningPin(entry, { number, mark: isNew ? "new" : "spare", position }));
 }
 
-/** Opens a pack, and offers the next one. @param {Visit} visit */
+/** Opens a pack, and offers the next one. It resolves when the dialog has closed. @param {Visit} visit */
 export function openPack(visit) {
 	const { store, trading } = visit;
 	const closed = new AbortController();
@@ -94,7 +94,15 @@ export function openPack(visit) {
 	}
 
 	void action.run(open);
-	void showStage(visit, view).then(() => closed.abort());
+	return showStage(visit, view).then(() => closed.abort());
+}
+
+/** Turns over all the pins of a completed series, in the time of one pack. @param {Visit} visit @param {import("../model/editions.js").Page} page */
+export function showSeries(visit, { series, needed }) {
+	const pins = needed.map((entry, i) => h("li", { style: { "--turn": 3 * i / needed.length } },
+		pinPicture(entry),
+		h("p", {}, h("small", {}, pinName(entry)))));
+	void showStage(visit, () => ({ title: words.seriesComplete, pins, status: pageName(series) }));
 }
 
 /** @param {Outcome} outcome */
@@ -103,8 +111,10 @@ function visitTitle({ again, refusal }) {
 	return refusal ? words.noPin : words.visited;
 }
 
-/** @param {Outcome} outcome */
-function visitStatus({ again, refusal }) {
+/** @param {Outcome} outcome @param {Entry} [place] */
+function visitStatus({ again, refusal, early }, place) {
+	if (early) return words.signEarly;
+	if (refusal === "WRONG_DAY" && (place?.when === "past" || place?.withdrawn)) return words.signOver;
 	if (refusal === "UNKNOWN_EDITION") return words.oldSign;
 	if (refusal) return words.refusals[/** @type {"OFF"} */ (refusal)] ?? common.problem;
 	return again ? words.againMeans : "";
@@ -116,5 +126,5 @@ export function showVisit(visit, outcome) {
 	const entry = visit.trading.entries.get(edition);
 	const mark = again ? undefined : "new";
 	const pins = entry && (number ? turningPin(entry, { number, mark }) : lockedPin(entry));
-	void showStage(visit, () => ({ title: visitTitle(outcome), pins, status: visitStatus(outcome) }));
+	void showStage(visit, () => ({ title: visitTitle(outcome), pins, status: visitStatus(outcome, entry) }));
 }

@@ -5,30 +5,9 @@ import words from "../../words/trading.js";
 import { bestSwap } from "../model/editions.js";
 import { tradingAlbum } from "./trade-album.js";
 import { doneCard, freeFriends, offerCard, suggestionCard, tradeCards } from "./trade-offers.js";
-import { openPack, packPicture } from "./trade-reveal.js";
+import { drawPacks } from "./trade-packs.js";
 
 /** @import { Visit } from "../model/visit.js" */
-
-/** The title of the packs' panel, and the hint that says when the next pack comes. @param {Visit} visit */
-function packTexts({ store, trading }) {
-	const { packs: waiting = 0, packsLeftToday = 0 } = store.state.holdings ?? {};
-	const full = waiting >= (store.state.editions?.waitingPacks ?? 0);
-	if (trading.packs) return { title: words.packs({ n: trading.packs }), hint: full ? words.full : words.earn };
-	if (waiting) return { title: words.packsWait({ n: waiting }), hint: words.refusals[trading.hasSeries ? "DAILY_LIMIT" : "NO_EDITIONS"] };
-	return { title: words.noPacks, hint: packsLeftToday ? words.earn : words.earnForTomorrow };
-}
-
-/** @param {Visit} visit */
-function drawPacks(visit) {
-	const { title, hint } = packTexts(visit);
-	const ready = visit.trading.packs > 0;
-	return h("div", { className: ready ? "packs panel ready" : "packs panel" },
-		packPicture(),
-		h("div", {},
-			h("h2", {}, title),
-			h("small", {}, hint),
-			ready && h("button", { type: "button", className: "act", onclick: () => openPack(visit) }, words.open)));
-}
 
 /** The completed trades, newest first, and the offers that wait for the wearer. @param {Visit} visit */
 const urgentCards = visit => [

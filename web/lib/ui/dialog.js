@@ -1,6 +1,6 @@
 /** Modal dialogs. They are redrawn with the page. */
 
-import { attach, drawNow, h, withProps } from "./draw.js";
+import { attach, drawNow, h, rememberFocus, withProps } from "./draw.js";
 
 /** @import { Child, Description } from "./draw.js" */
 
@@ -38,12 +38,14 @@ export async function showDialog(view) {
 		return shown && withProps(shown, { onmount, ondraw: () => wanted || close() });
 	}
 
+	const restoreFocus = rememberFocus();
 	const removed = new AbortController();
 	attach(draw, { signal: removed.signal });
 	drawNow();
 	if (dialog) await new Promise(resolve => dialog?.addEventListener("close", resolve));
 	removed.abort();
 	drawNow();
+	restoreFocus(); // the control that opened the dialog may have gone
 	await watcher?.();
 	return dialog?.returnValue ?? "";
 }

@@ -158,13 +158,19 @@ function reporting(work) {
 const ancestry = element => element instanceof HTMLElement && element !== document.body ? [element, ...ancestry(element.parentElement)] : [];
 
 /** A screen reader announces these by their role. It would read out all the text of a plain element. */
-const containers = "ul, ol, menu, dialog, main";
+const containers = "ul, ol, menu, dialog, main, [data-keeps-focus]";
 
 /** If the focused element was removed or hidden, its container gets the focus. Another control would act on the next key press. @param {HTMLElement[]} focused */
 function keepFocus(focused) {
 	if (document.activeElement !== document.body && !document.activeElement?.closest("[hidden]")) return;
 	const container = focused.find(element => element.getClientRects().length && (element === focused[0] || element.matches(containers)));
 	if (container) focusElement(container, { preventScroll: true });
+}
+
+/** Returns a function that gives a lost focus back to the element that has it now, or else to that element's container. */
+export function rememberFocus() {
+	const focused = ancestry(document.activeElement);
+	return () => keepFocus(focused);
 }
 
 /** @param {HTMLElement} element @param {FocusOptions} [options] */
