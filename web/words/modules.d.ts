@@ -1044,7 +1044,10 @@ declare module "*/words/start.js" {
 
 declare module "*/words/trading.js" {
 	const words: {
+		"completed": Template<"name">;
+		"completedMany": Template<"n">;
 		"figure": Template<"n">;
+		"found": Template<"all" | "n">;
 		"from": Template<"date">;
 		"gaveTo": Template<"name">;
 		"giftFrom": Template<"name">;
@@ -1058,14 +1061,17 @@ declare module "*/words/trading.js" {
 		"offerEnded": Template<"name">;
 		"offerFrom": Template<"name">;
 		"offerTo": Template<"name">;
+		"offers": Template<"n">;
 		"packs": Template<"n">;
+		"packsFrom": Template<"date">;
 		"packsWait": Template<"n">;
+		"pool": Template<"n">;
 		"refusals": Phrases<"CLOSED" | "DAILY_LIMIT" | "ERASED" | "LACKS_WANTED" | "NOT_FRIENDS" | "NOT_OWNER" | "NO_EDITIONS" | "NO_PACK" | "OFF" | "OFFER_ENDED" | "OFFER_PENDING" | "REPEATED" | "SOLD_OUT" | "SUSPENDED" | "TOO_MANY_OFFERS" | "UNKNOWN_EDITION" | "WRONG_DAY">;
 		"series": Template<"n">;
 		"swapped": Template<"name">;
 		"tradeWith": Template<"name">;
 		"until": Template<"date">;
-	} & Phrases<"again" | "againMeans" | "atPlace" | "choose" | "complete" | "decline" | "earn" | "earnForTomorrow" | "earned" | "friendHas" | "full" | "gave" | "get" | "gift" | "give" | "giveAway" | "got" | "howToGive" | "inPacks" | "lastAsk" | "lastCopy" | "new" | "noPacks" | "noPin" | "noneLeft" | "offerSwap" | "oldSign" | "onlyFriends" | "onlyRare" | "open" | "openNext" | "opening" | "places" | "rare" | "retrying" | "sendGift" | "signElsewhere" | "signJoin" | "signWaits" | "someone" | "spare" | "theirSpare" | "theyLack" | "title" | "visited" | "withdraw" | "yourPack">;
+	} & Phrases<"again" | "againMeans" | "atPlace" | "choose" | "complete" | "dailyLimit" | "decline" | "earn" | "earnForTomorrow" | "earned" | "extras" | "friendHas" | "full" | "gave" | "get" | "gift" | "give" | "giveAway" | "got" | "howToGive" | "inEarnedPacks" | "inPacks" | "lastAsk" | "lastCopy" | "lastPacks" | "new" | "noMorePacks" | "noPacks" | "noPin" | "noneLeft" | "notToday" | "offerSwap" | "offersTitle" | "oldSign" | "onlyFriends" | "open" | "openNext" | "opening" | "places" | "poolEarly" | "poolEmpty" | "rare" | "retrying" | "sendGift" | "seriesComplete" | "signEarly" | "signElsewhere" | "signJoin" | "signOver" | "signWaits" | "someone" | "spare" | "theirSpare" | "theyLack" | "title" | "tradeNow" | "view" | "visited" | "withdraw" | "yourPack">;
 	export default words;
 }
 
