@@ -1,6 +1,7 @@
 /** Certificates: docs/reference/formats/certificate.md says what one holds, and what is checked. The verdicts are those of internal/proof/evidence. */
 
 import { fromBase64, toBase64, toText } from "./bytes.js";
+import { lookFields, matches, readLook } from "./certificate-look.js";
 import { leafOf, openCheckpoint, placesFor, treeOf } from "./merkle.js";
 import { FAMILIES, readFact } from "./proto.js";
 import { LINK_QR, isSmallOrder, pairingChallenge, pinOf, tapID, verify } from "./statement.js";
@@ -21,10 +22,11 @@ export class Flaw extends Error {
 }
 
 /**
- * One of medal and background is "".
+ * Two of medal, background and copy are "". Only a copy has a look.
+ * @typedef {import("./certificate-look.js").Look} Look
  * @typedef {{ seq: bigint, stored: bigint, family: string, payload: Uint8Array }} Message
  * @typedef {{ games: string, short: boolean, wearer: string, medal: string, background: string, award: bigint, checkpoint: string,
- *   facts: Message[], hashes: Uint8Array }} Certificate
+ *   copy: string, look: Look, facts: Message[], hashes: Uint8Array }} Certificate
  */
 
 /** @param {Uint8Array} bytes of a wearer */
@@ -64,13 +66,16 @@ function certificateOf(f) {
 		if (typeof value !== "bigint" || value < least || value >= end) throw new Error("certificate: a number that cannot be");
 		return value;
 	};
-	within(f.pinfold_certificate, 1n, 2n);
-	if (!Array.isArray(f.facts) || f.facts.length > 4096 || !f.medal === !f.background) throw new Error("certificate: want one award, and its facts");
+	const copy = within(f.pinfold_certificate, 1n, 3n) === 2n ? text(f.copy, /^[1-9]\d{0,9}\/[1-9]\d{0,9}$/) : "";
+	if (copy && (f.form !== "short" || copy.split("/").some(n => Number(n) >= 2 ** 32))) throw new Error("certificate: invalid copy");
+	const awards = [f.medal, f.background, copy].filter(Boolean);
+	if (!Array.isArray(f.facts) || f.facts.length > 4096 || awards.length !== 1) throw new Error("certificate: want one award, and its facts");
 	const hashes = fromBase64(text(f.hashes, /^/));
 	if (hashes.length % 32) throw new Error("certificate: a hash is cut off");
 	return {
 		games: text(f.games, /^[a-z0-9-]{1,32}$/), short: text(f.form, /^(full|short)$/) === "short", wearer: text(f.wearer, /^[a-z2-7]{25}[aeimquy4]$/),
 		medal: text(f.medal ?? "", /^(bronze|silver|gold)?$/), background: text(f.background ?? "", /^[a-z0-9-]{0,32}$/),
+		copy, look: copy ? readLook(f) : {},
 		award: within(f.award, 0n, 1n << 64n), checkpoint: text(f.checkpoint, /^/).toWellFormed(), hashes,
 		facts: f.facts.map((/** @type {any} */ fact) => ({
 			seq: within(fact.seq, 0n, 1n << 64n), stored: within(fact.stored, -1n << 63n, 1n << 63n),
@@ -79,21 +84,23 @@ function certificateOf(f) {
 	};
 }
 
-/** A text in JSON as Go writes it. @param {string} text */
-const quote = text => JSON.stringify(text).replace(/[<>&\u2028\u2029]/g, c => `\\u${c.charCodeAt(0).toString(16).padStart(4, "0")}`);
+/** JSON as Go writes it. @param {string | object} value */
+const quote = value => JSON.stringify(value).replace(/[<>&\u2028\u2029]/g, c => `\\u${c.charCodeAt(0).toString(16).padStart(4, "0")}`);
 
 /** The text of a certificate. @param {Certificate} c */
 function write(c) {
 	const facts = c.facts.map(f => `{"seq":${f.seq},"stored":${f.stored},"family":${quote(f.family)},"payload":"${toBase64(f.payload)}"}`);
-	const award = c.medal ? `"medal":"${c.medal}"` : `"background":"${c.background}"`;
-	return `{"pinfold_certificate":1,"games":"${c.games}","form":"${c.short ? "short" : "full"}","wearer":"${c.wearer}",${award},"award":${c.award},` +
+	const award = c.copy ? quote({ copy: c.copy, ...lookFields(c.look) }).slice(1, -1)
+		: c.medal ? `"medal":"${c.medal}"` : `"background":"${c.background}"`;
+	return `{"pinfold_certificate":${c.copy ? 2 : 1},"games":"${c.games}","form":"${c.short ? "short" : "full"}","wearer":"${c.wearer}",${award},"award":${c.award},` +
 		`"checkpoint":${quote(c.checkpoint)},"facts":[${facts}],"hashes":"${toBase64(c.hashes)}"}`;
 }
 
 /**
  * What holds. Of the short form, rules is undefined and friendships is empty: it does not show how the award was earned.
  * qrTaps counts the friendships with a QR half, which proves consent but not proximity. It is 0 in the short form.
- * @typedef {{ friends: bigint, stored: bigint, size: bigint, rules: any, friendships: Friendship[], qrTaps: number }} Proven
+ * @typedef {{ friends: bigint, stored: bigint, size: bigint, rules: any, friendships: Friendship[], qrTaps: number, copy?: ProvenCopy }} Proven
+ * @typedef {{ edition: number, number: number, limit: number, epoch: number, look: Look }} ProvenCopy the epoch is above 1 after a restore
  * @typedef {{ other: string, seq: bigint, formed: bigint, link: number }} Friendship the other wearer; when the log stored the later half
  */
 
@@ -102,12 +109,20 @@ function write(c) {
  * @param {Certificate} c @param {Map<string, Uint8Array>} keys @returns {Promise<Proven>}
  */
 export async function check(c, keys) {
-	const { size, root } = await openCheckpoint(c.checkpoint, c.games, keys).catch(() => { throw new Flaw("checkpoint"); });
+	const { size, root, epoch } = await openCheckpoint(c.checkpoint, c.games, keys).catch(() => { throw new Flaw("checkpoint"); });
 	const facts = await readFacts(c, size, root);
 	if (!c.short) return { size, ...await new Evidence(c, facts).check() };
 	if (facts.length !== 1 || facts[0].seq !== c.award) throw new Flaw("superfluous");
 	checkAward(c, facts[0]);
-	return { size, friends: facts[0].friends, stored: facts[0].stored, rules: undefined, friendships: [], qrTaps: 0 };
+	const copy = c.copy ? await checkCopy(c.look, facts[0], epoch) : undefined;
+	return { size, friends: facts[0].friends ?? 0n, stored: facts[0].stored, rules: undefined, friendships: [], qrTaps: 0, copy };
+}
+
+/** @param {Look} look @param {any} receipt a CopyReceived fact @param {number} epoch @returns {Promise<ProvenCopy>} */
+async function checkCopy(look, { seq, copy, limit, appearance }, epoch) {
+	if (copy.number > limit) throw new Flaw("award", seq);
+	if (!await matches(look, appearance)) throw new Flaw("appearance", seq);
+	return { edition: Number(copy.edition), number: Number(copy.number), limit: Number(limit), epoch, look };
 }
 
 /** Returns the facts, all of which stand in the tree, and nothing beside them. @param {Certificate} c @param {bigint} size @param {Uint8Array} root */
@@ -138,7 +153,8 @@ async function readFacts(c, size, root) {
 function checkAward(c, fact) {
 	const medal = fact.kind === "MedalAwarded" ? MEDALS[Number(fact.medal)] : "";
 	const background = fact.kind === "BackgroundUnlocked" ? fact.background : "";
-	if (!medal && !background || wearerText(fact.wearer) !== c.wearer || medal !== c.medal || background !== c.background) throw new Flaw("award", fact.seq);
+	const copy = fact.copy ? `${fact.copy.edition}/${fact.copy.number}` : "";
+	if (medal !== c.medal || background !== c.background || copy !== c.copy || wearerText(fact.wearer) !== c.wearer) throw new Flaw("award", fact.seq);
 	if (fact.cause >= fact.seq) throw new Flaw("order", fact.seq);
 }
 

@@ -3,7 +3,7 @@
 import { initials, stackOf } from "./enamel-parts.js";
 
 /** @typedef {import("./enamel-parts.js").Layer} Layer */
-/** @typedef {HTMLImageElement | HTMLCanvasElement} Picture */
+/** @typedef {HTMLImageElement | HTMLCanvasElement | ImageBitmap} Picture */
 
 /** By path data, so the catalogue bounds its size. @type {Map<string, Path2D>} */
 const paths = new Map();

@@ -63,7 +63,7 @@ async function openNote(note, keys) {
 /**
  * Opens a checkpoint of the Games, which one of the keys has signed, or fails.
  * @param {string} note @param {string} games @param {Map<string, Uint8Array>} keys
- * @returns {Promise<{ size: bigint, root: Uint8Array }>} how many facts the tree has, and its root
+ * @returns {Promise<{ size: bigint, root: Uint8Array, epoch: number }>} how many facts the tree has, its root, and the epoch from 1
  */
 export async function openCheckpoint(note, games, keys) {
 	const { text, names } = await openNote(note, keys);
@@ -77,7 +77,7 @@ export async function openCheckpoint(note, games, keys) {
 		root.length === 32 && !more.includes("") && epochs.length < 2 &&
 		epochs.every(line => /^epoch [1-9]\d{0,9}$/.test(line) && Number(line.slice(6)) > 1 && Number(line.slice(6)) < 2 ** 32);
 	if (!good) throw new Error("checkpoint: none of these Games");
-	return { size: BigInt(size), root };
+	return { size: BigInt(size), root, epoch: Number(epoch ?? epochs[0]?.slice(6) ?? 1) };
 }
 
 /** The hash of a fact as a leaf. @param {{ stored: bigint, family: string, payload: Uint8Array }} fact */

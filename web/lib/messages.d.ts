@@ -1215,6 +1215,7 @@ export interface GetCertificateRequest {
 	wearer: string;
 	medal?: LogMedal;
 	background?: string;
+	copy?: Copy;
 	shortForm: boolean;
 	minSeq: string;
 }

@@ -53,6 +53,14 @@ const list = fields => ({
 	size: values => values.reduce((/** @type {number} */ sum, /** @type {any} */ value) => sum + withLength(size(fields, value)) + 1, -1),
 });
 
+/** One message, or none. A repeated one is merged. @param {Fields} fields @returns {Type} */
+const nested = fields => ({
+	bytes: true,
+	read: (raw, before) => read(fields, raw, before),
+	size: value => value && size(fields, value) ? withLength(size(fields, value)) : 0,
+	is: value => !value || Object.values(fields).every(([name, type]) => type.is?.(value[name]) ?? true),
+});
+
 /** @type {Fields} */
 const order = { 14: ["session", maybe(16)], 15: ["operator", { ...text, is: value => /^([a-z0-9-]{1,32})?$/.test(value) }] };
 
@@ -73,6 +81,10 @@ const facts = {
 	61: ["FriendshipEnded", { 1: ["lo", id(16)], 2: ["hi", id(16)], 3: ["friendship", u64], 4: ["ending", oneOf(3n)] }],
 	70: ["BackgroundUnlocked", { 1: ["wearer", id(16)], 2: ["background", text], 3: ["friends", u32] }],
 	71: ["MedalAwarded", { 1: ["wearer", id(16)], 2: ["medal", oneOf(3n)], 3: ["friends", u32] }],
+	76: ["CopyReceived", {
+		1: ["wearer", id(16)], 2: ["copy", nested({ 1: ["edition", u32], 2: ["number", u32] })], 3: ["limit", u32],
+		4: ["appearance", nested({ 1: ["name", id(32)], 2: ["art", id(32)] })],
+	}],
 };
 
 /** All others: in a certificate they are too much, whatever they say. */

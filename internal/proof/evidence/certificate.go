@@ -20,12 +20,13 @@ import (
 // rest there is one text of each certificate: the fields in the order below and no others, base64 with padding and
 // without line breaks, numbers without fractions and exponents.
 //
-//	pinfold_certificate  the version of the format: 1
+//	pinfold_certificate  the version of the format: 1, or 2 for a copy
 //	games                the id of the Games
 //	form                 "full": how the award was earned, or "short": that it was given
 //	wearer               who holds it, 26 lower-case base32 characters
 //	medal                "bronze", "silver" or "gold"; or else, instead of it,
-//	background           the sport's id
+//	background           the sport's id; or else
+//	copy                 the edition and the number, such as "110/17", followed by the fields of [Look]. The form is "short"
 //	award                the sequence of the award's fact
 //	checkpoint           the text of a checkpoint, a signed note (C2SP tlog-checkpoint): what the tree of the log was
 //	                     when it had at least that many facts
@@ -43,6 +44,7 @@ import (
 // from the checkpoint's size and the sequences of the facts. Fact n is leaf n-1; see package merkle for the leaf.
 const (
 	certificateVersion = 1
+	copyVersion        = 2
 	formFull           = "full"
 	formShort          = "short"
 )
@@ -64,6 +66,7 @@ type Certificate struct {
 	Short      bool
 	Wearer     fact.WearerID
 	What       Award
+	Look       Look // of a copy
 	Award      fact.Seq
 	Checkpoint string // a signed note
 	Facts      []eventlog.Message
@@ -72,12 +75,14 @@ type Certificate struct {
 
 // file is a certificate as its JSON has it.
 type file struct {
-	Version    int       `json:"pinfold_certificate"`
-	Games      string    `json:"games"`
-	Form       string    `json:"form"`
-	Wearer     string    `json:"wearer"`
-	Medal      string    `json:"medal,omitempty"`
-	Background string    `json:"background,omitempty"`
+	Version    int    `json:"pinfold_certificate"`
+	Games      string `json:"games"`
+	Form       string `json:"form"`
+	Wearer     string `json:"wearer"`
+	Medal      string `json:"medal,omitempty"`
+	Background string `json:"background,omitempty"`
+	Copy       string `json:"copy,omitempty"`
+	Look
 	Award      fact.Seq  `json:"award"`
 	Checkpoint string    `json:"checkpoint"`
 	Facts      fileFacts `json:"facts"`
@@ -119,7 +124,8 @@ type fileFact struct {
 // form would be too large.
 func Issue(ev *Evidence, short bool, cp merkle.Checkpoint, signed string, tree kv.Reader) ([]byte, error) {
 	c := Certificate{
-		Games: cp.Games, Short: short, Wearer: ev.Wearer, What: ev.What, Award: ev.Award.Seq, Checkpoint: signed, Facts: ev.messages,
+		Games: cp.Games, Short: short || ev.What.IsCopy(), Wearer: ev.Wearer, What: ev.What, Look: ev.look,
+		Award: ev.Award.Seq, Checkpoint: signed, Facts: ev.messages,
 	}
 	if short {
 		c.Facts = ev.messages[len(ev.messages)-1:] // everything else stands before the award
@@ -184,6 +190,9 @@ func (c *Certificate) encode() ([]byte, error) {
 	if c.What.Medal != 0 {
 		f.Medal = c.What.Medal.String()
 	}
+	if c.What.IsCopy() {
+		f.Version, f.Form, f.Copy, f.Look = copyVersion, formShort, c.What.String(), c.Look
+	}
 	for i, m := range c.Facts {
 		f.Facts[i] = fileFact{Seq: m.Seq, Stored: m.Stored, Family: m.Family, Payload: m.Payload}
 	}
@@ -239,8 +248,8 @@ func (c *Certificate) checkText(b []byte) error {
 }
 
 func (f *file) certificate() (*Certificate, error) {
-	if f.Version != certificateVersion {
-		return nil, fmt.Errorf("pinfold_certificate %d: this program reads version %d", f.Version, certificateVersion)
+	if f.Version != certificateVersion && f.Version != copyVersion {
+		return nil, fmt.Errorf("pinfold_certificate %d: this program reads versions %d and %d", f.Version, certificateVersion, copyVersion)
 	}
 	if err := eventlog.CheckGames(f.Games); err != nil {
 		return nil, err
@@ -263,7 +272,13 @@ func (f *file) certificate() (*Certificate, error) {
 		}
 		c.What.Medal = fact.Medals()[i]
 	}
-	if err := c.What.check(); err != nil {
+	if f.Version == copyVersion {
+		c.Look = f.Look
+		if c.What.Copy, err = parseCopy(f.Copy); err != nil {
+			return nil, err
+		}
+	}
+	if err := errors.Join(c.What.check(), c.Look.check()); err != nil {
 		return nil, err
 	}
 	for _, m := range f.Facts {

@@ -28,6 +28,8 @@ type Checked struct {
 
 	// Story is how the award was earned; nil in the short form.
 	Story *Story `json:"story,omitempty"`
+	// Copy is nil unless the award is a copy of a trading pin.
+	Copy *CheckedCopy `json:"copy,omitempty"`
 }
 
 // Check verifies the certificate offline, against the keys that its reader trusts:
@@ -38,6 +40,7 @@ type Checked struct {
 //  3. The short form is the award's fact, which gives what is claimed. The full form is everything that the award rests
 //     on and nothing else, see assemble.
 //  4. Each half and each proof is signed with its pin's key, which is none for which anybody can sign, and each proof is for the wearer and these Games.
+//  5. A copy's number is within its limit, and any name and artwork match the fact's hashes.
 //
 // An *Error says what does not hold.
 func (c *Certificate) Check(known note.Verifiers) (Checked, error) {
@@ -51,11 +54,12 @@ func (c *Certificate) Check(known note.Verifiers) (Checked, error) {
 	checked := Checked{
 		Games: c.Games, Short: c.Short, Wearer: c.Wearer.String(), Award: c.What.String(), Seq: c.Award, Size: cp.Size, Root: cp.Root,
 	}
-	check := c.checkFull
 	if c.Short {
-		check = c.checkShort
+		err = c.checkShort(&checked, cp.Epoch)
+	} else {
+		err = c.checkFull(&checked)
 	}
-	if err := check(&checked); err != nil {
+	if err != nil {
 		return Checked{}, err
 	}
 	return checked, nil
@@ -101,7 +105,7 @@ func checkPlain(m eventlog.Message) error {
 	return nil
 }
 
-func (c *Certificate) checkShort(checked *Checked) error {
+func (c *Certificate) checkShort(checked *Checked, epoch uint32) error {
 	if len(c.Facts) != 1 || c.Facts[0].Seq != c.Award {
 		return flaw(Superfluous, 0, "%d facts: the short form must contain only the award at %d", len(c.Facts), c.Award)
 	}
@@ -114,6 +118,9 @@ func (c *Certificate) checkShort(checked *Checked) error {
 		return err
 	}
 	checked.Friends, checked.Stored = friends, e.Stored
+	if receipt, ok := e.Fact.(fact.CopyReceived); ok {
+		return c.checkCopy(checked, receipt, epoch)
+	}
 	checked.Proven = []string{
 		fmt.Sprintf("the log of %s, under the checkpoint of its first %d facts, records at sequence %d that %s was given to wearer %s for %d friends",
 			c.Games, checked.Size, c.Award, c.What.inWords(), c.Wearer, friends),

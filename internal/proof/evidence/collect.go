@@ -27,12 +27,16 @@ var ErrNotAwarded = errors.New("evidence: the wearer has no such award")
 // Collect returns what the award of the wearer rests on. It reads the log outside of view, one fact after the other. The
 // errors:
 //
-//   - ErrNotAwarded.
+//   - ErrNotAwarded, also for a copy that the wearer no longer owns.
+//   - ErrNoReceipt.
 //   - *Error: the log does not hold the award up. No services of ours wrote that log, or the index is of another.
 //   - that of view or src.
 func Collect(ctx context.Context, view View, src Source, w fact.WearerID, what Award) (*Evidence, error) {
 	if err := what.check(); err != nil {
 		return nil, fmt.Errorf("evidence: %w", err)
+	}
+	if what.IsCopy() {
+		return collectCopy(ctx, view, src, w, what.Copy)
 	}
 	var p plan
 	if err := view(func(r kv.Reader) (err error) { p, err = planFor(r, w, what); return err }); err != nil {

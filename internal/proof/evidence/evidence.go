@@ -17,11 +17,15 @@ import (
 	"pinfold/internal/storage/eventlog"
 )
 
-// Award is a medal or a background: exactly one of the two is set.
+// Award is a medal, a background or a copy of a trading pin. Exactly one field is set.
 type Award struct {
 	Medal      fact.Medal
 	Background string // the sport's id
+	Copy       fact.Copy
 }
+
+// IsCopy reports whether the award is a copy of a trading pin.
+func (a Award) IsCopy() bool { return a.Copy != fact.Copy{} }
 
 // ParseAward reads bronze, silver, gold, or the id of a sport as the rules have it.
 func ParseAward(text string) (Award, error) {
@@ -37,8 +41,11 @@ func ParseAward(text string) (Award, error) {
 	return a, nil
 }
 
-// String returns the text that ParseAward reads.
+// String returns the text that ParseAward reads, or a copy's edition and number.
 func (a Award) String() string {
+	if a.IsCopy() {
+		return a.Copy.String()
+	}
 	if a.Medal != 0 {
 		return a.Medal.String()
 	}
@@ -50,6 +57,10 @@ const maxBackground = 32
 
 func (a Award) check() error {
 	switch {
+	case a.IsCopy():
+		if a != (Award{Copy: a.Copy}) {
+			return errors.New("award: want a copy without a medal or a background")
+		}
 	case (a.Medal != 0) == (a.Background != ""):
 		return errors.New("award: want either a medal or a background")
 	case a.Medal > fact.Gold:
@@ -72,6 +83,8 @@ func given(f fact.Fact) (w fact.WearerID, what Award, friends uint32, ok bool) {
 		return f.Wearer, Award{Medal: f.Medal}, f.Friends, true
 	case fact.BackgroundUnlocked:
 		return f.Wearer, Award{Background: f.Background}, f.Friends, true
+	case fact.CopyReceived:
+		return f.Wearer, Award{Copy: f.Copy}, 0, true
 	}
 	return fact.WearerID{}, Award{}, 0, false
 }
@@ -89,7 +102,7 @@ type Evidence struct {
 	What    Award
 	Friends uint32 // as the award's fact has it: the number of Friendships
 
-	Award fact.Entry // MedalAwarded or BackgroundUnlocked
+	Award fact.Entry // MedalAwarded, BackgroundUnlocked, or CopyReceived, which needs no other fact
 	Cause fact.Entry // FriendshipFormed, which is one of Friendships; FriendshipEnded; or PinPaired
 	Rules Placed[fact.RulesAdopted]
 
@@ -97,6 +110,7 @@ type Evidence struct {
 
 	paired   *Pin               // that was paired, where that is the cause
 	messages []eventlog.Message // all of the above, by sequence
+	look     Look               // of a copy
 }
 
 // Messages returns every fact that the award rests on, itself among them, by sequence. They must not be changed.
@@ -141,6 +155,7 @@ const (
 	Superfluous   Rule = "superfluous" // the award does not rest on this fact
 	BadSignature  Rule = "signature"   // a half or a proof is not signed with the pin's key
 	BadProof      Rule = "proof"       // it is for another wearer or other Games
+	BadAppearance Rule = "appearance"  // a copy's name or artwork does not match its hash
 )
 
 // Error says which rule evidence breaks, and where.

@@ -14,6 +14,9 @@ import (
 // refusedCommandBucket: sequence u64 of a refused trading command -> 1.
 const refusedCommandBucket = "evidence.refused-command"
 
+// receiptBucket: copySubject -> sequence u64 of the copy's last CopyReceived.
+const receiptBucket = "evidence.receipt"
+
 // copySubject starts with the number's low byte, which spreads an edition over the shards.
 func copySubject(c fact.Copy) (s subject) {
 	binary.LittleEndian.PutUint64(s[:], uint64(c.Edition)<<32|uint64(c.Number))
@@ -37,6 +40,9 @@ func enterTrading(tx kv.Tx, about *mentions, e fact.Entry) {
 		add(wearerSubject(f.Wearer), copySubject(f.Copy))
 	case fact.CopiesTraded:
 		add(wearerSubject(f.From), wearerSubject(f.To), copySubject(f.Given), copySubject(f.Returned))
+	case fact.CopyReceived: // timelines already show the issue or the trade
+		key := copySubject(f.Copy)
+		tx.Put(receiptBucket, key[:], appendSeq(nil, e.Seq))
 	case fact.OfferEnded:
 		add(wearerSubject(f.From), wearerSubject(f.To))
 	case fact.TradeRefused:

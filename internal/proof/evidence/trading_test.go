@@ -23,7 +23,8 @@ func TestTimelineOfTrading(t *testing.T) {
 		return seq
 	}
 	w.add(fact.EditionsAdopted{Editions: fact.Editions{
-		Packs: fact.Packs{Size: 1, Waiting: 1, PerDay: 1}, List: []fact.Edition{{ID: 101, Series: 1, Weight: 1}, {ID: 900, Limit: 1}},
+		Packs: fact.Packs{Size: 1, Waiting: 1, PerDay: 1},
+		List:  []fact.Edition{{ID: 101, Series: 1, Weight: 1}, {ID: 900, Limit: 1, Appearance: fact.Appearance{Name: [32]byte{1}, Art: [32]byte{2}}}},
 	}})
 	w.add(fact.PackOpened{Wearer: ana, Pack: 1})
 	w.add(fact.PackOpened{Wearer: ana, Pack: 2})

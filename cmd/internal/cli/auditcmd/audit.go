@@ -19,8 +19,8 @@ import (
 type Command struct {
 	Export      auditExportCommand      `cmd:"" group:"Export and verify the log:" help:"Export the event log to an archive file that can be audited offline."`
 	Checkpoint  auditCheckpointCommand  `cmd:"" group:"Export and verify the log:" help:"Fetch a signed checkpoint of the log from a gateway. Optionally check it against checkpoints that you saved earlier."`
-	Certificate auditCertificateCommand `cmd:"" group:"Prove an award:" help:"Create a certificate that proves a wearer's award and can be verified offline."`
-	Check       auditCheckCommand       `cmd:"" group:"Prove an award:" help:"Verify an award certificate offline."`
+	Certificate auditCertificateCommand `cmd:"" group:"Prove an award:" help:"Create a certificate that proves a wearer's award or rare pin, and can be verified offline."`
+	Check       auditCheckCommand       `cmd:"" group:"Prove an award:" help:"Verify the certificate of an award or a rare pin offline."`
 	Explain     auditExplainCommand     `cmd:"" group:"Prove an award:" help:"List the taps that earned an award, with the time and the signed halves of each tap, or list the owners of trading pins."`
 	Verify      auditVerifyCommand      `cmd:"" group:"Export and verify the log:" help:"Replay an archive or the live log and report every inconsistency."`
 

@@ -31,6 +31,7 @@ type awardFlags struct {
 	Wearer     string `help:"ID of the wearer who has the award (26 base32 characters)." env:"-" required:"" placeholder:"WEARER"`
 	Medal      string `help:"Medal to prove: bronze, silver or gold." env:"-" placeholder:"MEDAL"`
 	Background string `help:"Prove that the wearer unlocked the background with this ID. Use this flag instead of --medal." env:"-" placeholder:"SPORT"`
+	Copy       string `help:"Prove that the wearer received this rare trading pin, such as 110/17. The wearer must own it now. With --archive, the certificate has no name or artwork." env:"-" placeholder:"EDITION/NUMBER"`
 }
 
 // award returns the wearer and the award.
@@ -38,8 +39,15 @@ func (f awardFlags) award() (w fact.WearerID, what evidence.Award, err error) {
 	if w, err = cmdutil.ParseWearerID(f.Wearer); err != nil {
 		return w, what, fmt.Errorf("--wearer: %w", err)
 	}
-	if (f.Medal == "") == (f.Background == "") {
-		return w, what, errors.New("want exactly one of --medal and --background")
+	if f.Copy != "" && f.Medal+f.Background == "" {
+		typed, ok := parseCopy(f.Copy)
+		if !ok || typed.Number == 0 {
+			return w, what, fmt.Errorf("--copy %.80q: want an edition and a number, such as 110/17; pinfold audit explain %s", f.Copy, copyRemedy)
+		}
+		return w, evidence.Award{Copy: typed}, nil
+	}
+	if f.Copy != "" || (f.Medal == "") == (f.Background == "") {
+		return w, what, errors.New("want exactly one of --medal, --background and --copy")
 	}
 	if what, err = evidence.ParseAward(strings.ToLower(f.Medal + f.Background)); err != nil {
 		return w, what, err
@@ -52,6 +60,9 @@ func (f awardFlags) award() (w fact.WearerID, what evidence.Award, err error) {
 
 // errNotAwarded says so in the words of the command line.
 func (f awardFlags) notAwarded() error {
+	if f.Copy != "" {
+		return fmt.Errorf("wearer %s does not own copy %s: 'pinfold audit explain --copy' lists its owners", f.Wearer, f.Copy)
+	}
 	return fmt.Errorf("wearer %s was not given %s%s", f.Wearer, f.Medal, f.Background)
 }
 
@@ -65,7 +76,7 @@ type auditExplainCommand struct {
 }
 
 func (c *auditExplainCommand) awardFlags() awardFlags {
-	return awardFlags{c.Wearer, c.Medal, c.Background}
+	return awardFlags{Wearer: c.Wearer, Medal: c.Medal, Background: c.Background}
 }
 
 // Validate implements kong.Validatable.
@@ -174,9 +185,12 @@ func (c *auditCertificateCommand) fromGateway(s *cmdutil.Env, w fact.WearerID, w
 	}
 	defer gateway.Close()
 	request := gatewayv1.GetCertificateRequest_builder{Wearer: w.String(), ShortForm: c.Short}
-	if what.Medal != 0 {
+	switch {
+	case what.IsCopy():
+		request.Copy = eventlog.CopyToProto(what.Copy)
+	case what.Medal != 0:
 		request.Medal = logv1.Medal(what.Medal).Enum()
-	} else {
+	default:
 		request.Background = &what.Background
 	}
 	auditor := gateway.Operator(cmdutil.TokenSource(c.Token))
@@ -220,6 +234,8 @@ type auditCheckCommand struct {
 	File string  `arg:"" help:"Certificate file to verify." type:"existingfile"`
 	Key  KeyFlag `name:"checkpoint-key" sep:"none" help:"Public key for verifying a gateway's checkpoints. Give a key that the organisers published, or a file of such keys. Repeatable." env:"-" required:"" placeholder:"KEY"`
 	witnessFlags
+	Gateway string `help:"Also ask the event's gateway whether its log still has the award. A restore from a backup can lose it." env:"-" placeholder:"HOST:PORT,..."`
+	cmdutil.CAFlag
 }
 
 // Validate implements kong.Validatable.
@@ -231,7 +247,8 @@ func (c *auditCheckCommand) Validate() error {
 type checked struct {
 	Verdict string `json:"verdict"` // holds
 	evidence.Checked
-	Witnessed *witnessedCertificate `json:"witnessed,omitempty"`
+	Witnessed    *witnessedCertificate `json:"witnessed,omitempty"`
+	GatewayEpoch uint32                `json:"gateway_epoch,omitempty"` // with --gateway
 }
 
 // Run checks the certificate, and prints what it proves.
@@ -262,6 +279,9 @@ func (c *auditCheckCommand) Run(s *cmdutil.Env) error {
 	if err != nil {
 		return &unprovenError{file: c.File, err: err}
 	}
+	if err := c.compareWithGateway(s, certificate, &result); err != nil {
+		return err
+	}
 	warnIfUnwitnessed(s, "the certificate", certificate.Checkpoint)
 	if s.Output == "json" {
 		return s.PrintJSON(result)
@@ -278,7 +298,11 @@ func printChecked(s *cmdutil.Env, c evidence.Checked) error {
 	fmt.Fprintf(w, "certificate\tholds, %s form\n", form)
 	fmt.Fprintf(w, "games\t%s\n", c.Games)
 	fmt.Fprintf(w, "wearer\t%s\n", c.Wearer)
-	fmt.Fprintf(w, "award\t%s, with %d friends\n", c.Award, c.Friends)
+	if c.Copy != nil {
+		printCopy(w, c)
+	} else {
+		fmt.Fprintf(w, "award\t%s, with %d friends\n", c.Award, c.Friends)
+	}
 	fmt.Fprintf(w, "in the log\tat sequence %d, stored %v, under the checkpoint of %d facts\n", c.Seq, c.Stored, c.Size)
 	for i, p := range c.Proven {
 		fmt.Fprintf(w, "%s\t%s\n", first(i, "proven"), p)
@@ -287,6 +311,20 @@ func printChecked(s *cmdutil.Env, c evidence.Checked) error {
 		fmt.Fprintf(w, "%s\t%s\n", first(i, "not proven"), p)
 	}
 	return w.Flush()
+}
+
+func printCopy(w io.Writer, c evidence.Checked) {
+	fmt.Fprintf(w, "copy\tedition %d, No. %d of %d\n", c.Copy.Edition, c.Copy.Number, c.Copy.Limit)
+	if c.Copy.Name != "" {
+		fmt.Fprintf(w, "name\t%q\n", c.Copy.Name)
+	}
+	if d := c.Copy.Design; d != (evidence.Design{}) {
+		fmt.Fprintf(w, "artwork\t%s, %s, %s, %s, %s\n", d.Shape, d.Metal, d.Palette, d.Pattern, cmp.Or(d.Motif, "a picture"))
+	}
+	fmt.Fprintf(w, "received on\t%v\n", c.Stored)
+	if c.Copy.Epoch > 1 {
+		fmt.Fprintf(w, "restored\tthe log was restored from a backup, and this certificate is from epoch %d\n", c.Copy.Epoch)
+	}
 }
 
 // first returns the label of a list's first line, and no label for the others.

@@ -20,6 +20,21 @@ var typedCopy = regexp.MustCompile(`^(?:edition\s*)?0*([1-9]\d{0,9})(?:(?:[\s/#:
 
 const copyRemedy = "--wearer WEARER --copy all lists a wearer's copies with their editions"
 
+func normalise(typed string) string {
+	return strings.ToLower(strings.TrimSpace(norm.NFKC.String(typed)))
+}
+
+// parseCopy reads a typedCopy. The number is 0 if there is only an edition.
+func parseCopy(typed string) (c fact.Copy, ok bool) {
+	parts := typedCopy.FindStringSubmatch(normalise(typed))
+	if parts == nil {
+		return c, false
+	}
+	edition, editionErr := strconv.ParseUint(parts[1], 10, 32)
+	number, numberErr := strconv.ParseUint("0"+parts[2], 10, 32)
+	return fact.Copy{Edition: fact.EditionID(edition), Number: uint32(number)}, editionErr == nil && numberErr == nil
+}
+
 // copyFilter parses --copy and --wearer.
 func (c *auditExplainCommand) copyFilter() (filter audit.CopyFilter, err error) {
 	if c.Medal != "" || c.Background != "" {
@@ -30,17 +45,12 @@ func (c *auditExplainCommand) copyFilter() (filter audit.CopyFilter, err error) 
 			return filter, fmt.Errorf("--wearer: %w", err)
 		}
 	}
-	text := strings.ToLower(strings.TrimSpace(norm.NFKC.String(c.Copy)))
-	if text == "all" && c.Wearer != "" {
+	if normalise(c.Copy) == "all" && c.Wearer != "" {
 		return filter, nil
 	}
-	if parts := typedCopy.FindStringSubmatch(text); parts != nil {
-		edition, editionErr := strconv.ParseUint(parts[1], 10, 32)
-		number, numberErr := strconv.ParseUint("0"+parts[2], 10, 32)
-		if editionErr == nil && numberErr == nil {
-			filter.Edition, filter.Number = fact.EditionID(edition), uint32(number)
-			return filter, nil
-		}
+	if typed, ok := parseCopy(c.Copy); ok {
+		filter.Edition, filter.Number = typed.Edition, typed.Number
+		return filter, nil
 	}
 	return filter, fmt.Errorf("--copy %.80q: want an edition and a number, such as 110/17, or an edition alone; %s", c.Copy, copyRemedy)
 }

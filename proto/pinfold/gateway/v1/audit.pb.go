@@ -864,6 +864,15 @@ func (x *GetCertificateRequest) GetBackground() string {
 	return ""
 }
 
+func (x *GetCertificateRequest) GetCopy() *v1.Copy {
+	if x != nil {
+		if x, ok := x.xxx_hidden_Award.(*getCertificateRequest_Copy); ok {
+			return x.Copy
+		}
+	}
+	return nil
+}
+
 func (x *GetCertificateRequest) GetShortForm() bool {
 	if x != nil {
 		return x.xxx_hidden_ShortForm
@@ -888,6 +897,14 @@ func (x *GetCertificateRequest) SetMedal(v v1.Medal) {
 
 func (x *GetCertificateRequest) SetBackground(v string) {
 	x.xxx_hidden_Award = &getCertificateRequest_Background{v}
+}
+
+func (x *GetCertificateRequest) SetCopy(v *v1.Copy) {
+	if v == nil {
+		x.xxx_hidden_Award = nil
+		return
+	}
+	x.xxx_hidden_Award = &getCertificateRequest_Copy{v}
 }
 
 func (x *GetCertificateRequest) SetShortForm(v bool) {
@@ -921,6 +938,14 @@ func (x *GetCertificateRequest) HasBackground() bool {
 	return ok
 }
 
+func (x *GetCertificateRequest) HasCopy() bool {
+	if x == nil {
+		return false
+	}
+	_, ok := x.xxx_hidden_Award.(*getCertificateRequest_Copy)
+	return ok
+}
+
 func (x *GetCertificateRequest) ClearAward() {
 	x.xxx_hidden_Award = nil
 }
@@ -937,9 +962,16 @@ func (x *GetCertificateRequest) ClearBackground() {
 	}
 }
 
+func (x *GetCertificateRequest) ClearCopy() {
+	if _, ok := x.xxx_hidden_Award.(*getCertificateRequest_Copy); ok {
+		x.xxx_hidden_Award = nil
+	}
+}
+
 const GetCertificateRequest_Award_not_set_case case_GetCertificateRequest_Award = 0
 const GetCertificateRequest_Medal_case case_GetCertificateRequest_Award = 2
 const GetCertificateRequest_Background_case case_GetCertificateRequest_Award = 3
+const GetCertificateRequest_Copy_case case_GetCertificateRequest_Award = 6
 
 func (x *GetCertificateRequest) WhichAward() case_GetCertificateRequest_Award {
 	if x == nil {
@@ -950,6 +982,8 @@ func (x *GetCertificateRequest) WhichAward() case_GetCertificateRequest_Award {
 		return GetCertificateRequest_Medal_case
 	case *getCertificateRequest_Background:
 		return GetCertificateRequest_Background_case
+	case *getCertificateRequest_Copy:
+		return GetCertificateRequest_Copy_case
 	default:
 		return GetCertificateRequest_Award_not_set_case
 	}
@@ -961,10 +995,13 @@ type GetCertificateRequest_builder struct {
 	// The wearer's id. This field defaults to the session's wearer.
 	Wearer string
 	// Fields of oneof xxx_hidden_Award:
-	// The medal to certify. Set either this field or `background`.
+	// The medal to certify. Set this field, `background` or `copy`.
 	Medal *v1.Medal
 	// The sport id of the background to certify.
 	Background *string
+	// The trading pin to certify, which the wearer must own now. Its certificate is always short, and names nobody
+	// else. If the wearer received it before its edition was `certified`, `NOT_AWARDED` has the metadata `unrecorded`.
+	Copy *v1.Copy
 	// -- end of xxx_hidden_Award
 	// If true, the certificate omits the evidence of how the award was earned.
 	ShortForm bool
@@ -983,6 +1020,9 @@ func (b0 GetCertificateRequest_builder) Build() *GetCertificateRequest {
 	}
 	if b.Background != nil {
 		x.xxx_hidden_Award = &getCertificateRequest_Background{*b.Background}
+	}
+	if b.Copy != nil {
+		x.xxx_hidden_Award = &getCertificateRequest_Copy{b.Copy}
 	}
 	x.xxx_hidden_ShortForm = b.ShortForm
 	x.xxx_hidden_MinSeq = b.MinSeq
@@ -1004,7 +1044,7 @@ type isGetCertificateRequest_Award interface {
 }
 
 type getCertificateRequest_Medal struct {
-	// The medal to certify. Set either this field or `background`.
+	// The medal to certify. Set this field, `background` or `copy`.
 	Medal v1.Medal `protobuf:"varint,2,opt,name=medal,proto3,enum=pinfold.log.v1.Medal,oneof"`
 }
 
@@ -1013,9 +1053,17 @@ type getCertificateRequest_Background struct {
 	Background string `protobuf:"bytes,3,opt,name=background,proto3,oneof"`
 }
 
+type getCertificateRequest_Copy struct {
+	// The trading pin to certify, which the wearer must own now. Its certificate is always short, and names nobody
+	// else. If the wearer received it before its edition was `certified`, `NOT_AWARDED` has the metadata `unrecorded`.
+	Copy *v1.Copy `protobuf:"bytes,6,opt,name=copy,proto3,oneof"`
+}
+
 func (*getCertificateRequest_Medal) isGetCertificateRequest_Award() {}
 
 func (*getCertificateRequest_Background) isGetCertificateRequest_Award() {}
+
+func (*getCertificateRequest_Copy) isGetCertificateRequest_Award() {}
 
 type GetCertificateResponse struct {
 	state                  protoimpl.MessageState `protogen:"opaque.v1"`
@@ -1353,7 +1401,7 @@ var File_pinfold_gateway_v1_audit_proto protoreflect.FileDescriptor
 
 const file_pinfold_gateway_v1_audit_proto_rawDesc = "" +
 	"\n" +
-	"\x1epinfold/gateway/v1/audit.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a\x18pinfold/log/v1/log.proto\"C\n" +
+	"\x1epinfold/gateway/v1/audit.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a\x18pinfold/log/v1/log.proto\x1a\x1cpinfold/log/v1/trading.proto\"C\n" +
 	"\x14GetCheckpointRequest\x12\x12\n" +
 	"\x04size\x18\x01 \x01(\x04R\x04size\x12\x17\n" +
 	"\amin_seq\x18\x02 \x01(\x04R\x06minSeq\"V\n" +
@@ -1389,13 +1437,14 @@ const file_pinfold_gateway_v1_audit_proto_rawDesc = "" +
 	"\tfrom_size\x18\x01 \x01(\x04R\bfromSize\x12\x17\n" +
 	"\ato_size\x18\x02 \x01(\x04R\x06toSize\"2\n" +
 	"\x18ProveConsistencyResponse\x12\x16\n" +
-	"\x06hashes\x18\x01 \x03(\fR\x06hashes\"\xc1\x01\n" +
+	"\x06hashes\x18\x01 \x03(\fR\x06hashes\"\xed\x01\n" +
 	"\x15GetCertificateRequest\x12\x16\n" +
 	"\x06wearer\x18\x01 \x01(\tR\x06wearer\x12-\n" +
 	"\x05medal\x18\x02 \x01(\x0e2\x15.pinfold.log.v1.MedalH\x00R\x05medal\x12 \n" +
 	"\n" +
 	"background\x18\x03 \x01(\tH\x00R\n" +
-	"background\x12\x1d\n" +
+	"background\x12*\n" +
+	"\x04copy\x18\x06 \x01(\v2\x14.pinfold.log.v1.CopyH\x00R\x04copy\x12\x1d\n" +
 	"\n" +
 	"short_form\x18\x04 \x01(\bR\tshortForm\x12\x17\n" +
 	"\amin_seq\x18\x05 \x01(\x04R\x06minSeqB\a\n" +
@@ -1443,30 +1492,32 @@ var file_pinfold_gateway_v1_audit_proto_goTypes = []any{
 	(*ExportResponse)(nil),             // 14: pinfold.gateway.v1.ExportResponse
 	(*StoredFact)(nil),                 // 15: pinfold.gateway.v1.StoredFact
 	(v1.Medal)(0),                      // 16: pinfold.log.v1.Medal
+	(*v1.Copy)(nil),                    // 17: pinfold.log.v1.Copy
 }
 var file_pinfold_gateway_v1_audit_proto_depIdxs = []int32{
 	6,  // 0: pinfold.gateway.v1.ListCheckpointKeysResponse.keys:type_name -> pinfold.gateway.v1.CheckpointKey
 	16, // 1: pinfold.gateway.v1.GetCertificateRequest.medal:type_name -> pinfold.log.v1.Medal
-	15, // 2: pinfold.gateway.v1.ExportResponse.facts:type_name -> pinfold.gateway.v1.StoredFact
-	0,  // 3: pinfold.gateway.v1.AuditService.GetCheckpoint:input_type -> pinfold.gateway.v1.GetCheckpointRequest
-	2,  // 4: pinfold.gateway.v1.AuditService.ListCheckpoints:input_type -> pinfold.gateway.v1.ListCheckpointsRequest
-	4,  // 5: pinfold.gateway.v1.AuditService.ListCheckpointKeys:input_type -> pinfold.gateway.v1.ListCheckpointKeysRequest
-	7,  // 6: pinfold.gateway.v1.AuditService.ProveInclusion:input_type -> pinfold.gateway.v1.ProveInclusionRequest
-	9,  // 7: pinfold.gateway.v1.AuditService.ProveConsistency:input_type -> pinfold.gateway.v1.ProveConsistencyRequest
-	11, // 8: pinfold.gateway.v1.AuditService.GetCertificate:input_type -> pinfold.gateway.v1.GetCertificateRequest
-	13, // 9: pinfold.gateway.v1.AuditService.Export:input_type -> pinfold.gateway.v1.ExportRequest
-	1,  // 10: pinfold.gateway.v1.AuditService.GetCheckpoint:output_type -> pinfold.gateway.v1.GetCheckpointResponse
-	3,  // 11: pinfold.gateway.v1.AuditService.ListCheckpoints:output_type -> pinfold.gateway.v1.ListCheckpointsResponse
-	5,  // 12: pinfold.gateway.v1.AuditService.ListCheckpointKeys:output_type -> pinfold.gateway.v1.ListCheckpointKeysResponse
-	8,  // 13: pinfold.gateway.v1.AuditService.ProveInclusion:output_type -> pinfold.gateway.v1.ProveInclusionResponse
-	10, // 14: pinfold.gateway.v1.AuditService.ProveConsistency:output_type -> pinfold.gateway.v1.ProveConsistencyResponse
-	12, // 15: pinfold.gateway.v1.AuditService.GetCertificate:output_type -> pinfold.gateway.v1.GetCertificateResponse
-	14, // 16: pinfold.gateway.v1.AuditService.Export:output_type -> pinfold.gateway.v1.ExportResponse
-	10, // [10:17] is the sub-list for method output_type
-	3,  // [3:10] is the sub-list for method input_type
-	3,  // [3:3] is the sub-list for extension type_name
-	3,  // [3:3] is the sub-list for extension extendee
-	0,  // [0:3] is the sub-list for field type_name
+	17, // 2: pinfold.gateway.v1.GetCertificateRequest.copy:type_name -> pinfold.log.v1.Copy
+	15, // 3: pinfold.gateway.v1.ExportResponse.facts:type_name -> pinfold.gateway.v1.StoredFact
+	0,  // 4: pinfold.gateway.v1.AuditService.GetCheckpoint:input_type -> pinfold.gateway.v1.GetCheckpointRequest
+	2,  // 5: pinfold.gateway.v1.AuditService.ListCheckpoints:input_type -> pinfold.gateway.v1.ListCheckpointsRequest
+	4,  // 6: pinfold.gateway.v1.AuditService.ListCheckpointKeys:input_type -> pinfold.gateway.v1.ListCheckpointKeysRequest
+	7,  // 7: pinfold.gateway.v1.AuditService.ProveInclusion:input_type -> pinfold.gateway.v1.ProveInclusionRequest
+	9,  // 8: pinfold.gateway.v1.AuditService.ProveConsistency:input_type -> pinfold.gateway.v1.ProveConsistencyRequest
+	11, // 9: pinfold.gateway.v1.AuditService.GetCertificate:input_type -> pinfold.gateway.v1.GetCertificateRequest
+	13, // 10: pinfold.gateway.v1.AuditService.Export:input_type -> pinfold.gateway.v1.ExportRequest
+	1,  // 11: pinfold.gateway.v1.AuditService.GetCheckpoint:output_type -> pinfold.gateway.v1.GetCheckpointResponse
+	3,  // 12: pinfold.gateway.v1.AuditService.ListCheckpoints:output_type -> pinfold.gateway.v1.ListCheckpointsResponse
+	5,  // 13: pinfold.gateway.v1.AuditService.ListCheckpointKeys:output_type -> pinfold.gateway.v1.ListCheckpointKeysResponse
+	8,  // 14: pinfold.gateway.v1.AuditService.ProveInclusion:output_type -> pinfold.gateway.v1.ProveInclusionResponse
+	10, // 15: pinfold.gateway.v1.AuditService.ProveConsistency:output_type -> pinfold.gateway.v1.ProveConsistencyResponse
+	12, // 16: pinfold.gateway.v1.AuditService.GetCertificate:output_type -> pinfold.gateway.v1.GetCertificateResponse
+	14, // 17: pinfold.gateway.v1.AuditService.Export:output_type -> pinfold.gateway.v1.ExportResponse
+	11, // [11:18] is the sub-list for method output_type
+	4,  // [4:11] is the sub-list for method input_type
+	4,  // [4:4] is the sub-list for extension type_name
+	4,  // [4:4] is the sub-list for extension extendee
+	0,  // [0:4] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_audit_proto_init() }
@@ -1477,6 +1528,7 @@ func file_pinfold_gateway_v1_audit_proto_init() {
 	file_pinfold_gateway_v1_audit_proto_msgTypes[11].OneofWrappers = []any{
 		(*getCertificateRequest_Medal)(nil),
 		(*getCertificateRequest_Background)(nil),
+		(*getCertificateRequest_Copy)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

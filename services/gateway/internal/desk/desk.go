@@ -55,5 +55,7 @@ func (h *Handler) Register(s grpc.ServiceRegistrar) {
 	gatewayv1.RegisterOperatorServiceServer(s, h)
 	gatewayv1.RegisterDeskServiceServer(s, h)
 	gatewayv1.RegisterNameServiceServer(s, h)
-	gatewayv1.RegisterAuditServiceServer(s, audit.New(audit.Options{Games: h.Games, Log: h.Log, Notary: h.Notary, Cosigner: h.Cosigner, Awards: h.Awards}))
+	gatewayv1.RegisterAuditServiceServer(s, audit.New(audit.Options{
+		Games: h.Games, Log: h.Log, Notary: h.Notary, Cosigner: h.Cosigner, Awards: h.Awards, Editions: h.Editions, Brand: h.Brand,
+	}))
 }

@@ -12,6 +12,7 @@ import (
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/kv"
+	"pinfold/internal/organiser/brand"
 	"pinfold/internal/proof/evidence"
 	"pinfold/internal/proof/merkle"
 	"pinfold/internal/proof/notary"
@@ -22,6 +23,7 @@ import (
 	logv1 "pinfold/proto/pinfold/log/v1"
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
 	"pinfold/services/gateway/internal/core/backend"
+	"pinfold/services/gateway/internal/core/editions"
 	"pinfold/services/gateway/internal/core/logindex"
 	"pinfold/services/gateway/internal/core/rpcerr"
 )
@@ -34,6 +36,8 @@ type Options struct {
 	// Cosigner is nil if the gateway has no witnesses.
 	Cosigner *witness.Cosigner
 	Awards   func(context.Context, *rewardsv1.GetAwardsRequest) (*rewardsv1.GetAwardsResponse, error)
+	Editions *editions.Source
+	Brand    *brand.Source
 }
 
 // Handler implements AuditService.
@@ -163,7 +167,7 @@ func (h *Handler) GetCertificate(ctx context.Context, req *gatewayv1.GetCertific
 	if err != nil {
 		return nil, err
 	}
-	what, err := ParseAward(req)
+	what, err := requestedAward(req)
 	if err != nil {
 		return nil, err
 	}
@@ -174,11 +178,17 @@ func (h *Handler) GetCertificate(ctx context.Context, req *gatewayv1.GetCertific
 	if errors.Is(err, evidence.ErrNotAwarded) {
 		return nil, NotAwarded(what)
 	}
+	if errors.Is(err, evidence.ErrNoReceipt) {
+		return nil, noReceipt(what)
+	}
 	if ctx.Err() != nil {
 		return nil, status.FromContextError(ctx.Err()).Err()
 	}
 	if errors.Is(err, eventlog.ErrUnreachable) {
 		return nil, rpcerr.Unavailable(err)
+	}
+	if err == nil && what.IsCopy() {
+		err = h.illustrate(ctx, found)
 	}
 	if err != nil {
 		return nil, err
@@ -215,7 +225,7 @@ func (h *Handler) awaitAward(ctx context.Context, req *gatewayv1.GetCertificateR
 	if err != nil {
 		return err
 	}
-	if !awarded(awards, what) {
+	if !what.IsCopy() && !awarded(awards, what) { // the index knows who owns a copy
 		return NotAwarded(what)
 	}
 	return h.index.CatchUp(ctx, 0) // what the rewards service shows is in the log, but only the log knows where
@@ -232,6 +242,9 @@ func awarded(awards *rewardsv1.GetAwardsResponse, what evidence.Award) bool {
 
 // NotAwarded returns the gRPC error for an award that the wearer does not hold.
 func NotAwarded(what evidence.Award) error {
+	if what.IsCopy() {
+		return serve.Errorf(codes.NotFound, gatewayv1.Reason_REASON_NOT_AWARDED, "copy %v: the wearer does not own it: ask its current owner", what)
+	}
 	return serve.Errorf(codes.NotFound, gatewayv1.Reason_REASON_NOT_AWARDED, "award %v: the wearer has not earned it", what)
 }
 
