@@ -51,6 +51,7 @@ function inkParts(coloured, { design, wearer }, size) {
 		plate: [{ d: "$shape", at: "0 1.2 1", stroke: ink, width: 3 + 2 * line }, { d: "$shape", fill: "$ground" }],
 		edge: band("$shape", [ink, 3 + 2 * line], [paper, 3]),
 		emblem: [...dark ? band("$outline", [ink, 13], [paper, 4 + 2 * wire]) : band("$outline", [paper, 11], [ink, 2 * wire]), { use: "motif", stroke: ink, width: wire }],
+		gem: [{ d: parts.base.groups.gem[0].d, fill: ink }, { d: "M-3-7l4 4l-4 4l-4-4z", fill: paper }],
 		ribbon: [{ stroke: paper, layers: haloOf(parts.base.groups.ribbon) }, ...parts.base.groups.ribbon],
 	});
 	parts.inset.groups = { emblem: [{ d: "$window", fill: paper }, { clip: "$window", picture: true }, ...band("$window", [ink, 3 + 2 * wire], [paper, 3])] };
