@@ -96,6 +96,7 @@ func (s State) with(u *gatewayv1.Update) State {
 			f.SetCard(stored.GetCard())
 			f.SetPrivateNote(stored.GetPrivateNote())
 			f.SetDesign(stored.GetDesign())
+			f.SetWorn(stored.GetWorn())
 			f.SetTeam(stored.GetTeam())
 			f.SetErased(stored.GetErased())
 		}

@@ -11,6 +11,7 @@ import (
 	"pinfold/internal/vault/announcementstore"
 	"pinfold/internal/vault/badgestore"
 	"pinfold/internal/vault/cardstore"
+	"pinfold/internal/vault/choicestore"
 	"pinfold/internal/vault/codestore"
 	"pinfold/internal/vault/complaintstore"
 	"pinfold/internal/vault/designstore"
@@ -96,6 +97,19 @@ var samples = map[*vault.Kind]sample{
 			return string(design) == private+"design"
 		},
 		encrypted: true,
+	},
+	choicestore.Kind: {
+		write: func(ctx context.Context, v *vault.Vault) error {
+			return choicestore.Update(ctx, v, wearer(1), func(c *vaultv1.CopyChoices) (bool, error) {
+				c.SetSeq(17)
+				return true, nil
+			})
+		},
+		visible: func(v *vault.Vault) bool {
+			choices, _ := choicestore.Get(v, wearer(1))
+			return choices.GetSeq() == 17
+		},
+		encrypted: true, notBackedUp: true,
 	},
 	emailstore.Kind: {
 		write: func(ctx context.Context, v *vault.Vault) error {

@@ -24,7 +24,7 @@ var audiences = []audience{
 			~GatewayService.GetGames~ and ~RenewSession~. Set a name with ~GetMyCard~ and ~SetCard~. Meet someone with ~QRService.PreviewTap~
 			and ~GatewayService.Deliver~. Receive requests, friends and awards from ~UpdateService.WatchUpdates~. docs/guides/apps.md shows
 			each call. The other services add optional features.`,
-		services: []string{"Account", "Gateway", "QR", "Update", "Collection", "Trading", "Note", "Scan", "Badge", "Email", "Move", "Brand"},
+		services: []string{"Account", "Gateway", "QR", "Update", "Collection", "Trading", "Participant", "Note", "Scan", "Badge", "Email", "Move", "Brand"},
 		notes:    "Apps can also call ~ModerationService.FileComplaint~ and ~AuditService.GetCertificate~.",
 	},
 	{

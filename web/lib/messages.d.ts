@@ -137,6 +137,8 @@ export interface Methods {
 	"OrganiserService/WithdrawAnnouncement": { request: DeepPartial<WithdrawAnnouncementRequest>, response: WithdrawAnnouncementResponse };
 	"OverviewService/GetOverview": { request: DeepPartial<GetOverviewRequest>, response: Overview };
 	"PairPin": { request: DeepPartial<ProveRequest>, response: Session };
+	"ParticipantService/MarkForTrade": { request: DeepPartial<MarkForTradeRequest>, response: MarkForTradeResponse };
+	"ParticipantService/WearCopy": { request: DeepPartial<WearCopyRequest>, response: WearCopyResponse };
 	"PosterService/GetPoster": { request: DeepPartial<GetPosterRequest>, response: Poster };
 	"PosterService/SetPoster": { request: DeepPartial<SetPosterRequest>, response: Poster };
 	"QRService/ListTapRequests": { request: DeepPartial<ListTapRequestsRequest>, response: ListTapRequestsResponse };
@@ -1951,6 +1953,14 @@ export interface MakePinCodeResponse {
 	expiresMs: string;
 }
 
+export interface MarkForTradeRequest {
+	copy?: Copy;
+	forTrade: boolean;
+}
+
+export interface MarkForTradeResponse {
+}
+
 export interface MatchInvitationsRequest {
 	rows: ListRow[];
 }
@@ -2950,6 +2960,8 @@ export interface WallPerson {
 	friends: number;
 	design?: Design;
 	team: string;
+	wornEdition: number;
+	wornDesign?: Design;
 }
 
 export interface WallPlace {
@@ -3016,6 +3028,13 @@ export interface WatchWallResponse {
 	walkers?: WallWalkers;
 	announcement?: WallAnnouncement;
 	rare?: WallRare;
+}
+
+export interface WearCopyRequest {
+	copy?: Copy;
+}
+
+export interface WearCopyResponse {
 }
 
 export interface WearerNames {
@@ -3201,6 +3220,8 @@ export interface Holdings {
 	offers: TradeOffer[];
 	visited: number[];
 	trades: TradeOffer[];
+	worn?: Copy;
+	forTrade: Copy[];
 }
 
 export interface RewardsListLeaderboardRequest {
@@ -3366,6 +3387,7 @@ export interface Friend {
 	design?: Design;
 	team: string;
 	erased: boolean;
+	worn?: Copy;
 }
 
 export interface GetFriendshipRequest {

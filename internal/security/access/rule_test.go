@@ -119,6 +119,8 @@ var callable = map[string]string{
 	"gateway.v1.TradingService/VisitPlace":       "SESSION",
 	"gateway.v1.TradingService/MakeOffer":        "SESSION",
 	"gateway.v1.TradingService/AnswerOffer":      "SESSION",
+	"gateway.v1.ParticipantService/WearCopy":     "SESSION",
+	"gateway.v1.ParticipantService/MarkForTrade": "SESSION",
 	"gateway.v1.ScanService/SaveScan":            "SESSION",
 	"gateway.v1.ScanService/DismissScan":         "SESSION",
 	"gateway.v1.ScanService/ListScans":           "SESSION",
@@ -217,6 +219,7 @@ func TestEveryMethodHasARule(t *testing.T) {
 	gatewayv1.RegisterAttendeeMailServiceServer(server, gatewayv1.UnimplementedAttendeeMailServiceServer{})
 	gatewayv1.RegisterEmailServiceServer(server, gatewayv1.UnimplementedEmailServiceServer{})
 	gatewayv1.RegisterMoveServiceServer(server, gatewayv1.UnimplementedMoveServiceServer{})
+	gatewayv1.RegisterParticipantServiceServer(server, gatewayv1.UnimplementedParticipantServiceServer{})
 	gatewayv1.RegisterTradingServiceServer(server, gatewayv1.UnimplementedTradingServiceServer{})
 	gatewayv1.RegisterScanServiceServer(server, gatewayv1.UnimplementedScanServiceServer{})
 	gatewayv1.RegisterNoteServiceServer(server, gatewayv1.UnimplementedNoteServiceServer{})

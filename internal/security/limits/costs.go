@@ -223,6 +223,9 @@ var methods = map[string]cost{
 	trading + "MakeOffer":    act,
 	trading + "AnswerOffer":  act,
 
+	"/pinfold.gateway.v1.ParticipantService/WearCopy":     act,
+	"/pinfold.gateway.v1.ParticipantService/MarkForTrade": act,
+
 	scans + "SaveScan":    scan,
 	scans + "DismissScan": act,
 	scans + "ListScans":   act,

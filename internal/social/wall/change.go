@@ -31,6 +31,7 @@ type Person struct {
 	Medal      fact.Medal // the best; 0 = none
 	Background string     // the id of the sport; "" = none
 	Friends    uint32
+	Worn       WornPin
 }
 
 // Friendship is one between two on the wall, the lower place first.
@@ -131,6 +132,7 @@ func between(a, b *wearer) [2]uint32 { return [2]uint32{min(a.place, b.place), m
 // Next returns what has changed since it was asked last, and whether anything has.
 func (w *Wall) Next() (c Change, news bool) {
 	w.seat()
+	w.showWorn()
 	c.Time, c.Gone, c.Sparks, c.Rare = w.now, w.gone, w.spark(), w.nextRare()
 	for x := range w.touched {
 		if p := x.person(); x.place != 0 && (x.told == nil || *x.told != p) {
@@ -238,7 +240,7 @@ func (w *Wall) spark() (n int) {
 }
 
 func (x *wearer) person() Person {
-	p := Person{Place: x.place, Friends: x.counted}
+	p := Person{Place: x.place, Friends: x.counted, Worn: x.worn}
 	if x.card != nil {
 		p.Card = *x.card
 	}

@@ -91,7 +91,7 @@ func (v *Viewing) forget(places []uint32) (numbers []uint32) {
 func (v *Viewing) person(p Person) *gatewayv1.WallPerson {
 	b := gatewayv1.WallPerson_builder{
 		Number: v.number(p.Place), Name: p.Name, Organisation: p.Organisation, Background: p.Background, Friends: p.Friends,
-		Design: p.DesignMessage(), Team: p.Team,
+		Design: p.DesignMessage(), Team: p.Team, WornEdition: uint32(p.Worn.Edition), WornDesign: Card{Design: p.Worn.Design}.DesignMessage(),
 	}
 	if p.Medal != 0 {
 		b.Medal = p.Medal.String()

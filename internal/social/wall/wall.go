@@ -19,6 +19,8 @@
 //  8. A rare pin from a pack names its finder if their [Card] has a design, with the same delay as a medal. Any other find is anonymous and
 //     delayed like an anonymous tap. That includes every place pin, which would reveal where its finder is. The copies left fall only when
 //     a find is due, and no find has its copy's number, which would reveal the delayed ones.
+//  9. A worn trading pin is shown if its wearer's [Card] has a design. It appears 90 s after it was put on, because it may come from a
+//     delayed meeting or find, and disappears at once.
 package wall
 
 import (
@@ -71,6 +73,7 @@ type Wall struct {
 	totals   Totals
 	walked   []Walked
 	rare     rarities
+	worn     map[fact.WearerID]WornPin
 
 	late   []lateFact       // in the order of the log
 	about  map[couple]int   // how many of them are about the two, or about one, who is then both
@@ -99,6 +102,7 @@ type wearer struct {
 	counted uint32   // of them, so far as the wall may say it
 	awards  []award  // that are held, as far as that
 	chosen  string   // the background
+	worn    WornPin  // as far as the wall may show it
 	told    *Person  // as they were in the last change; nil = in none since they came
 }
 

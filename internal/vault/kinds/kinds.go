@@ -8,6 +8,7 @@ import (
 	"pinfold/internal/vault/announcementstore"
 	"pinfold/internal/vault/badgestore"
 	"pinfold/internal/vault/cardstore"
+	"pinfold/internal/vault/choicestore"
 	"pinfold/internal/vault/codestore"
 	"pinfold/internal/vault/complaintstore"
 	"pinfold/internal/vault/designstore"
@@ -43,6 +44,7 @@ var All = []*vault.Kind{
 	announcementstore.Kind,
 	phonestore.Kind,
 	designstore.Kind,
+	choicestore.Kind,
 	emailstore.RecipientKind,
 	emailstore.MailedKind,
 	emailstore.Kind,

@@ -65,6 +65,10 @@ func (o *ownership) GetHoldings(ctx context.Context, req *rewardsv1.GetHoldingsR
 
 // CompareHoldings implements OwnershipService.
 func (o *ownership) CompareHoldings(ctx context.Context, req *rewardsv1.CompareHoldingsRequest) (*rewardsv1.CompareHoldingsResponse, error) {
+	if len(req.GetVerify()) > 0 {
+		owned, err := o.verify(ctx, req.GetVerify(), req.GetMinSeq())
+		return rewardsv1.CompareHoldingsResponse_builder{Owned: owned}.Build(), err
+	}
 	w, err := serve.Wearer("wearer", req.GetWearer())
 	if err != nil {
 		return nil, err
@@ -86,10 +90,11 @@ func (o *ownership) CompareHoldings(ctx context.Context, req *rewardsv1.CompareH
 		for _, share := range trading.Pool(r, editions.List, fact.Day(req.GetDay())) {
 			b.Pool[uint32(share.Edition.ID)] = share.Copies
 		}
-		own := trading.CopiesOf(r, w)
+		marked := marksOf(req.GetForTrade())
+		own := marked.double(req.GetWearer(), trading.CopiesOf(r, w))
 		var theirs []fact.Copy
 		for i, other := range others {
-			theirs = trading.ReadCopies(r, other, theirs)
+			theirs = marked.double(req.GetOthers()[i], trading.ReadCopies(r, other, theirs))
 			b.Spares = append(b.Spares, rewardsv1.Spares_builder{
 				Wearer: req.GetOthers()[i], Has: each(trading.Spares(theirs, own), editionNumber), Lacks: each(trading.Spares(own, theirs), editionNumber),
 			}.Build())

@@ -748,6 +748,8 @@ type WallPerson struct {
 	xxx_hidden_Friends      uint32                 `protobuf:"varint,6,opt,name=friends,proto3"`
 	xxx_hidden_Design       *v1.Design             `protobuf:"bytes,7,opt,name=design,proto3"`
 	xxx_hidden_Team         string                 `protobuf:"bytes,8,opt,name=team,proto3"`
+	xxx_hidden_WornEdition  uint32                 `protobuf:"varint,9,opt,name=worn_edition,json=wornEdition,proto3"`
+	xxx_hidden_WornDesign   *v1.Design             `protobuf:"bytes,10,opt,name=worn_design,json=wornDesign,proto3"`
 	unknownFields           protoimpl.UnknownFields
 	sizeCache               protoimpl.SizeCache
 }
@@ -833,6 +835,20 @@ func (x *WallPerson) GetTeam() string {
 	return ""
 }
 
+func (x *WallPerson) GetWornEdition() uint32 {
+	if x != nil {
+		return x.xxx_hidden_WornEdition
+	}
+	return 0
+}
+
+func (x *WallPerson) GetWornDesign() *v1.Design {
+	if x != nil {
+		return x.xxx_hidden_WornDesign
+	}
+	return nil
+}
+
 func (x *WallPerson) SetNumber(v uint32) {
 	x.xxx_hidden_Number = v
 }
@@ -865,6 +881,14 @@ func (x *WallPerson) SetTeam(v string) {
 	x.xxx_hidden_Team = v
 }
 
+func (x *WallPerson) SetWornEdition(v uint32) {
+	x.xxx_hidden_WornEdition = v
+}
+
+func (x *WallPerson) SetWornDesign(v *v1.Design) {
+	x.xxx_hidden_WornDesign = v
+}
+
 func (x *WallPerson) HasDesign() bool {
 	if x == nil {
 		return false
@@ -872,8 +896,19 @@ func (x *WallPerson) HasDesign() bool {
 	return x.xxx_hidden_Design != nil
 }
 
+func (x *WallPerson) HasWornDesign() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_WornDesign != nil
+}
+
 func (x *WallPerson) ClearDesign() {
 	x.xxx_hidden_Design = nil
+}
+
+func (x *WallPerson) ClearWornDesign() {
+	x.xxx_hidden_WornDesign = nil
 }
 
 type WallPerson_builder struct {
@@ -897,6 +932,11 @@ type WallPerson_builder struct {
 	// The id of the person's team, if they have one and the card has `pin_on_wall` set. A team's standing on the wall is
 	// the sum of `friends` over the people who have its id.
 	Team string
+	// The edition of the trading pin that the person has worn for at least 90 seconds, if the card has `pin_on_wall` set.
+	// It is never a place pin.
+	WornEdition uint32
+	// That edition's design. Draw it instead of `design`.
+	WornDesign *v1.Design
 }
 
 func (b0 WallPerson_builder) Build() *WallPerson {
@@ -911,6 +951,8 @@ func (b0 WallPerson_builder) Build() *WallPerson {
 	x.xxx_hidden_Friends = b.Friends
 	x.xxx_hidden_Design = b.Design
 	x.xxx_hidden_Team = b.Team
+	x.xxx_hidden_WornEdition = b.WornEdition
+	x.xxx_hidden_WornDesign = b.WornDesign
 	return m0
 }
 
@@ -1662,7 +1704,7 @@ const file_pinfold_gateway_v1_wall_proto_rawDesc = "" +
 	"\x06number\x18\x02 \x01(\rR\x06number\x12\x12\n" +
 	"\x04left\x18\x03 \x01(\rR\x04left\"&\n" +
 	"\x10WallAnnouncement\x12\x12\n" +
-	"\x04text\x18\x01 \x01(\tR\x04text\"\xf1\x01\n" +
+	"\x04text\x18\x01 \x01(\tR\x04text\"\xce\x02\n" +
 	"\n" +
 	"WallPerson\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12\x12\n" +
@@ -1674,7 +1716,11 @@ const file_pinfold_gateway_v1_wall_proto_rawDesc = "" +
 	"background\x12\x18\n" +
 	"\afriends\x18\x06 \x01(\rR\afriends\x12/\n" +
 	"\x06design\x18\a \x01(\v2\x17.pinfold.card.v1.DesignR\x06design\x12\x12\n" +
-	"\x04team\x18\b \x01(\tR\x04team\"@\n" +
+	"\x04team\x18\b \x01(\tR\x04team\x12!\n" +
+	"\fworn_edition\x18\t \x01(\rR\vwornEdition\x128\n" +
+	"\vworn_design\x18\n" +
+	" \x01(\v2\x17.pinfold.card.v1.DesignR\n" +
+	"wornDesign\"@\n" +
 	"\x0eWallFriendship\x12\f\n" +
 	"\x01a\x18\x01 \x01(\rR\x01a\x12\f\n" +
 	"\x01b\x18\x02 \x01(\rR\x01b\x12\x12\n" +
@@ -1745,18 +1791,19 @@ var file_pinfold_gateway_v1_wall_proto_depIdxs = []int32{
 	4,  // 9: pinfold.gateway.v1.WallRare.finds:type_name -> pinfold.gateway.v1.WallFind
 	15, // 10: pinfold.gateway.v1.WallRarePin.design:type_name -> pinfold.card.v1.Design
 	15, // 11: pinfold.gateway.v1.WallPerson.design:type_name -> pinfold.card.v1.Design
-	11, // 12: pinfold.gateway.v1.WallWalkers.places:type_name -> pinfold.gateway.v1.WallWalker
-	14, // 13: pinfold.gateway.v1.ListConsentsResponse.consents:type_name -> pinfold.gateway.v1.Consent
-	15, // 14: pinfold.gateway.v1.Consent.design:type_name -> pinfold.card.v1.Design
-	0,  // 15: pinfold.gateway.v1.WallService.WatchWall:input_type -> pinfold.gateway.v1.WatchWallRequest
-	12, // 16: pinfold.gateway.v1.WallService.ListConsents:input_type -> pinfold.gateway.v1.ListConsentsRequest
-	1,  // 17: pinfold.gateway.v1.WallService.WatchWall:output_type -> pinfold.gateway.v1.WatchWallResponse
-	13, // 18: pinfold.gateway.v1.WallService.ListConsents:output_type -> pinfold.gateway.v1.ListConsentsResponse
-	17, // [17:19] is the sub-list for method output_type
-	15, // [15:17] is the sub-list for method input_type
-	15, // [15:15] is the sub-list for extension type_name
-	15, // [15:15] is the sub-list for extension extendee
-	0,  // [0:15] is the sub-list for field type_name
+	15, // 12: pinfold.gateway.v1.WallPerson.worn_design:type_name -> pinfold.card.v1.Design
+	11, // 13: pinfold.gateway.v1.WallWalkers.places:type_name -> pinfold.gateway.v1.WallWalker
+	14, // 14: pinfold.gateway.v1.ListConsentsResponse.consents:type_name -> pinfold.gateway.v1.Consent
+	15, // 15: pinfold.gateway.v1.Consent.design:type_name -> pinfold.card.v1.Design
+	0,  // 16: pinfold.gateway.v1.WallService.WatchWall:input_type -> pinfold.gateway.v1.WatchWallRequest
+	12, // 17: pinfold.gateway.v1.WallService.ListConsents:input_type -> pinfold.gateway.v1.ListConsentsRequest
+	1,  // 18: pinfold.gateway.v1.WallService.WatchWall:output_type -> pinfold.gateway.v1.WatchWallResponse
+	13, // 19: pinfold.gateway.v1.WallService.ListConsents:output_type -> pinfold.gateway.v1.ListConsentsResponse
+	18, // [18:20] is the sub-list for method output_type
+	16, // [16:18] is the sub-list for method input_type
+	16, // [16:16] is the sub-list for extension type_name
+	16, // [16:16] is the sub-list for extension extendee
+	0,  // [0:16] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_wall_proto_init() }

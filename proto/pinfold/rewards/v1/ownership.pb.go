@@ -294,6 +294,8 @@ type Holdings struct {
 	xxx_hidden_Offers         *[]*TradeOffer         `protobuf:"bytes,7,rep,name=offers,proto3"`
 	xxx_hidden_Visited        []uint32               `protobuf:"varint,8,rep,packed,name=visited,proto3"`
 	xxx_hidden_Trades         *[]*TradeOffer         `protobuf:"bytes,9,rep,name=trades,proto3"`
+	xxx_hidden_Worn           *v1.Copy               `protobuf:"bytes,10,opt,name=worn,proto3"`
+	xxx_hidden_ForTrade       *[]*v1.Copy            `protobuf:"bytes,11,rep,name=for_trade,json=forTrade,proto3"`
 	unknownFields             protoimpl.UnknownFields
 	sizeCache                 protoimpl.SizeCache
 }
@@ -392,6 +394,22 @@ func (x *Holdings) GetTrades() []*TradeOffer {
 	return nil
 }
 
+func (x *Holdings) GetWorn() *v1.Copy {
+	if x != nil {
+		return x.xxx_hidden_Worn
+	}
+	return nil
+}
+
+func (x *Holdings) GetForTrade() []*v1.Copy {
+	if x != nil {
+		if x.xxx_hidden_ForTrade != nil {
+			return *x.xxx_hidden_ForTrade
+		}
+	}
+	return nil
+}
+
 func (x *Holdings) SetSeq(v uint64) {
 	x.xxx_hidden_Seq = v
 }
@@ -428,6 +446,25 @@ func (x *Holdings) SetTrades(v []*TradeOffer) {
 	x.xxx_hidden_Trades = &v
 }
 
+func (x *Holdings) SetWorn(v *v1.Copy) {
+	x.xxx_hidden_Worn = v
+}
+
+func (x *Holdings) SetForTrade(v []*v1.Copy) {
+	x.xxx_hidden_ForTrade = &v
+}
+
+func (x *Holdings) HasWorn() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Worn != nil
+}
+
+func (x *Holdings) ClearWorn() {
+	x.xxx_hidden_Worn = nil
+}
+
 type Holdings_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -449,6 +486,10 @@ type Holdings_builder struct {
 	Visited []uint32
 	// The wearer's last ten completed trades, oldest first.
 	Trades []*TradeOffer
+	// The copy that the wearer wears instead of their design, if any. Only the gateway sets this field.
+	Worn *v1.Copy
+	// The copies that the wearer has marked as for trade. Only the gateway sets this field.
+	ForTrade []*v1.Copy
 }
 
 func (b0 Holdings_builder) Build() *Holdings {
@@ -464,6 +505,8 @@ func (b0 Holdings_builder) Build() *Holdings {
 	x.xxx_hidden_Offers = &b.Offers
 	x.xxx_hidden_Visited = b.Visited
 	x.xxx_hidden_Trades = &b.Trades
+	x.xxx_hidden_Worn = b.Worn
+	x.xxx_hidden_ForTrade = &b.ForTrade
 	return m0
 }
 
@@ -625,13 +668,15 @@ func (b0 TradeOffer_builder) Build() *TradeOffer {
 }
 
 type CompareHoldingsRequest struct {
-	state             protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Wearer string                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
-	xxx_hidden_Others []string               `protobuf:"bytes,2,rep,name=others,proto3"`
-	xxx_hidden_MinSeq uint64                 `protobuf:"varint,3,opt,name=min_seq,json=minSeq,proto3"`
-	xxx_hidden_Day    int32                  `protobuf:"varint,4,opt,name=day,proto3"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	state               protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Wearer   string                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
+	xxx_hidden_Others   []string               `protobuf:"bytes,2,rep,name=others,proto3"`
+	xxx_hidden_MinSeq   uint64                 `protobuf:"varint,3,opt,name=min_seq,json=minSeq,proto3"`
+	xxx_hidden_Day      int32                  `protobuf:"varint,4,opt,name=day,proto3"`
+	xxx_hidden_ForTrade *[]*ClaimedCopies      `protobuf:"bytes,5,rep,name=for_trade,json=forTrade,proto3"`
+	xxx_hidden_Verify   *[]*ClaimedCopies      `protobuf:"bytes,6,rep,name=verify,proto3"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
 }
 
 func (x *CompareHoldingsRequest) Reset() {
@@ -687,6 +732,24 @@ func (x *CompareHoldingsRequest) GetDay() int32 {
 	return 0
 }
 
+func (x *CompareHoldingsRequest) GetForTrade() []*ClaimedCopies {
+	if x != nil {
+		if x.xxx_hidden_ForTrade != nil {
+			return *x.xxx_hidden_ForTrade
+		}
+	}
+	return nil
+}
+
+func (x *CompareHoldingsRequest) GetVerify() []*ClaimedCopies {
+	if x != nil {
+		if x.xxx_hidden_Verify != nil {
+			return *x.xxx_hidden_Verify
+		}
+	}
+	return nil
+}
+
 func (x *CompareHoldingsRequest) SetWearer(v string) {
 	x.xxx_hidden_Wearer = v
 }
@@ -703,6 +766,14 @@ func (x *CompareHoldingsRequest) SetDay(v int32) {
 	x.xxx_hidden_Day = v
 }
 
+func (x *CompareHoldingsRequest) SetForTrade(v []*ClaimedCopies) {
+	x.xxx_hidden_ForTrade = &v
+}
+
+func (x *CompareHoldingsRequest) SetVerify(v []*ClaimedCopies) {
+	x.xxx_hidden_Verify = &v
+}
+
 type CompareHoldingsRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -714,6 +785,10 @@ type CompareHoldingsRequest_builder struct {
 	MinSeq uint64
 	// The local day for `pool`, in days since 1970-01-01.
 	Day int32
+	// The copies that count as spares while their wearer owns them.
+	ForTrade []*ClaimedCopies
+	// Claims to check. If there are any, the response has only `owned`.
+	Verify []*ClaimedCopies
 }
 
 func (b0 CompareHoldingsRequest_builder) Build() *CompareHoldingsRequest {
@@ -724,6 +799,84 @@ func (b0 CompareHoldingsRequest_builder) Build() *CompareHoldingsRequest {
 	x.xxx_hidden_Others = b.Others
 	x.xxx_hidden_MinSeq = b.MinSeq
 	x.xxx_hidden_Day = b.Day
+	x.xxx_hidden_ForTrade = &b.ForTrade
+	x.xxx_hidden_Verify = &b.Verify
+	return m0
+}
+
+// ClaimedCopies names copies that a wearer may own.
+type ClaimedCopies struct {
+	state             protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Wearer string                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
+	xxx_hidden_Copies *[]*v1.Copy            `protobuf:"bytes,2,rep,name=copies,proto3"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
+}
+
+func (x *ClaimedCopies) Reset() {
+	*x = ClaimedCopies{}
+	mi := &file_pinfold_rewards_v1_ownership_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ClaimedCopies) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ClaimedCopies) ProtoMessage() {}
+
+func (x *ClaimedCopies) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_rewards_v1_ownership_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *ClaimedCopies) GetWearer() string {
+	if x != nil {
+		return x.xxx_hidden_Wearer
+	}
+	return ""
+}
+
+func (x *ClaimedCopies) GetCopies() []*v1.Copy {
+	if x != nil {
+		if x.xxx_hidden_Copies != nil {
+			return *x.xxx_hidden_Copies
+		}
+	}
+	return nil
+}
+
+func (x *ClaimedCopies) SetWearer(v string) {
+	x.xxx_hidden_Wearer = v
+}
+
+func (x *ClaimedCopies) SetCopies(v []*v1.Copy) {
+	x.xxx_hidden_Copies = &v
+}
+
+type ClaimedCopies_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The wearer's id.
+	Wearer string
+	// The copies.
+	Copies []*v1.Copy
+}
+
+func (b0 ClaimedCopies_builder) Build() *ClaimedCopies {
+	m0 := &ClaimedCopies{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Wearer = b.Wearer
+	x.xxx_hidden_Copies = &b.Copies
 	return m0
 }
 
@@ -732,13 +885,14 @@ type CompareHoldingsResponse struct {
 	xxx_hidden_Spares *[]*Spares             `protobuf:"bytes,1,rep,name=spares,proto3"`
 	xxx_hidden_Issued map[uint32]uint32      `protobuf:"bytes,2,rep,name=issued,proto3" protobuf_key:"varint,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	xxx_hidden_Pool   map[uint32]uint32      `protobuf:"bytes,3,rep,name=pool,proto3" protobuf_key:"varint,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	xxx_hidden_Owned  []bool                 `protobuf:"varint,4,rep,packed,name=owned,proto3"`
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
 }
 
 func (x *CompareHoldingsResponse) Reset() {
 	*x = CompareHoldingsResponse{}
-	mi := &file_pinfold_rewards_v1_ownership_proto_msgTypes[6]
+	mi := &file_pinfold_rewards_v1_ownership_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -750,7 +904,7 @@ func (x *CompareHoldingsResponse) String() string {
 func (*CompareHoldingsResponse) ProtoMessage() {}
 
 func (x *CompareHoldingsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_rewards_v1_ownership_proto_msgTypes[6]
+	mi := &file_pinfold_rewards_v1_ownership_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -784,6 +938,13 @@ func (x *CompareHoldingsResponse) GetPool() map[uint32]uint32 {
 	return nil
 }
 
+func (x *CompareHoldingsResponse) GetOwned() []bool {
+	if x != nil {
+		return x.xxx_hidden_Owned
+	}
+	return nil
+}
+
 func (x *CompareHoldingsResponse) SetSpares(v []*Spares) {
 	x.xxx_hidden_Spares = &v
 }
@@ -796,6 +957,10 @@ func (x *CompareHoldingsResponse) SetPool(v map[uint32]uint32) {
 	x.xxx_hidden_Pool = v
 }
 
+func (x *CompareHoldingsResponse) SetOwned(v []bool) {
+	x.xxx_hidden_Owned = v
+}
+
 type CompareHoldingsResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -805,6 +970,8 @@ type CompareHoldingsResponse_builder struct {
 	Issued map[uint32]uint32
 	// The number of limited copies that paced packs can still hold on that day, by edition.
 	Pool map[uint32]uint32
+	// For each claim in `verify`, whether the wearer owns all of its copies.
+	Owned []bool
 }
 
 func (b0 CompareHoldingsResponse_builder) Build() *CompareHoldingsResponse {
@@ -814,10 +981,12 @@ func (b0 CompareHoldingsResponse_builder) Build() *CompareHoldingsResponse {
 	x.xxx_hidden_Spares = &b.Spares
 	x.xxx_hidden_Issued = b.Issued
 	x.xxx_hidden_Pool = b.Pool
+	x.xxx_hidden_Owned = b.Owned
 	return m0
 }
 
-// Spares compares the trading pins of a wearer and a friend. A spare is any copy of an edition after the first.
+// Spares compares the trading pins of a wearer and a friend. A spare is any copy of an edition after the first, or a
+// copy that is marked as for trade.
 type Spares struct {
 	state             protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Wearer string                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
@@ -829,7 +998,7 @@ type Spares struct {
 
 func (x *Spares) Reset() {
 	*x = Spares{}
-	mi := &file_pinfold_rewards_v1_ownership_proto_msgTypes[7]
+	mi := &file_pinfold_rewards_v1_ownership_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -841,7 +1010,7 @@ func (x *Spares) String() string {
 func (*Spares) ProtoMessage() {}
 
 func (x *Spares) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_rewards_v1_ownership_proto_msgTypes[7]
+	mi := &file_pinfold_rewards_v1_ownership_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -917,7 +1086,7 @@ type GetOutcomeRequest struct {
 
 func (x *GetOutcomeRequest) Reset() {
 	*x = GetOutcomeRequest{}
-	mi := &file_pinfold_rewards_v1_ownership_proto_msgTypes[8]
+	mi := &file_pinfold_rewards_v1_ownership_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -929,7 +1098,7 @@ func (x *GetOutcomeRequest) String() string {
 func (*GetOutcomeRequest) ProtoMessage() {}
 
 func (x *GetOutcomeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_rewards_v1_ownership_proto_msgTypes[8]
+	mi := &file_pinfold_rewards_v1_ownership_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1010,7 +1179,7 @@ type GetOutcomeResponse struct {
 
 func (x *GetOutcomeResponse) Reset() {
 	*x = GetOutcomeResponse{}
-	mi := &file_pinfold_rewards_v1_ownership_proto_msgTypes[9]
+	mi := &file_pinfold_rewards_v1_ownership_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1022,7 +1191,7 @@ func (x *GetOutcomeResponse) String() string {
 func (*GetOutcomeResponse) ProtoMessage() {}
 
 func (x *GetOutcomeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_rewards_v1_ownership_proto_msgTypes[9]
+	mi := &file_pinfold_rewards_v1_ownership_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1149,7 +1318,7 @@ const file_pinfold_rewards_v1_ownership_proto_rawDesc = "" +
 	"\x12GetHoldingsRequest\x12\x16\n" +
 	"\x06wearer\x18\x01 \x01(\tR\x06wearer\x12\x10\n" +
 	"\x03day\x18\x02 \x01(\x05R\x03day\x12\x17\n" +
-	"\amin_seq\x18\x03 \x01(\x04R\x06minSeq\"\xc3\x02\n" +
+	"\amin_seq\x18\x03 \x01(\x04R\x06minSeq\"\xa0\x03\n" +
 	"\bHoldings\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x10\n" +
 	"\x03day\x18\x02 \x01(\tR\x03day\x12\x14\n" +
@@ -1159,7 +1328,10 @@ const file_pinfold_rewards_v1_ownership_proto_rawDesc = "" +
 	"\x06copies\x18\x06 \x03(\v2\x14.pinfold.log.v1.CopyR\x06copies\x126\n" +
 	"\x06offers\x18\a \x03(\v2\x1e.pinfold.rewards.v1.TradeOfferR\x06offers\x12\x18\n" +
 	"\avisited\x18\b \x03(\rR\avisited\x126\n" +
-	"\x06trades\x18\t \x03(\v2\x1e.pinfold.rewards.v1.TradeOfferR\x06trades\"\xc6\x01\n" +
+	"\x06trades\x18\t \x03(\v2\x1e.pinfold.rewards.v1.TradeOfferR\x06trades\x12(\n" +
+	"\x04worn\x18\n" +
+	" \x01(\v2\x14.pinfold.log.v1.CopyR\x04worn\x121\n" +
+	"\tfor_trade\x18\v \x03(\v2\x14.pinfold.log.v1.CopyR\bforTrade\"\xc6\x01\n" +
 	"\n" +
 	"TradeOffer\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x16\n" +
@@ -1167,16 +1339,22 @@ const file_pinfold_rewards_v1_ownership_proto_rawDesc = "" +
 	"\trecipient\x18\x03 \x01(\tR\trecipient\x12(\n" +
 	"\x04copy\x18\x04 \x01(\v2\x14.pinfold.log.v1.CopyR\x04copy\x12\x16\n" +
 	"\x06wanted\x18\x05 \x01(\rR\x06wanted\x120\n" +
-	"\breturned\x18\x06 \x01(\v2\x14.pinfold.log.v1.CopyR\breturned\"s\n" +
+	"\breturned\x18\x06 \x01(\v2\x14.pinfold.log.v1.CopyR\breturned\"\xee\x01\n" +
 	"\x16CompareHoldingsRequest\x12\x16\n" +
 	"\x06wearer\x18\x01 \x01(\tR\x06wearer\x12\x16\n" +
 	"\x06others\x18\x02 \x03(\tR\x06others\x12\x17\n" +
 	"\amin_seq\x18\x03 \x01(\x04R\x06minSeq\x12\x10\n" +
-	"\x03day\x18\x04 \x01(\x05R\x03day\"\xdd\x02\n" +
+	"\x03day\x18\x04 \x01(\x05R\x03day\x12>\n" +
+	"\tfor_trade\x18\x05 \x03(\v2!.pinfold.rewards.v1.ClaimedCopiesR\bforTrade\x129\n" +
+	"\x06verify\x18\x06 \x03(\v2!.pinfold.rewards.v1.ClaimedCopiesR\x06verify\"U\n" +
+	"\rClaimedCopies\x12\x16\n" +
+	"\x06wearer\x18\x01 \x01(\tR\x06wearer\x12,\n" +
+	"\x06copies\x18\x02 \x03(\v2\x14.pinfold.log.v1.CopyR\x06copies\"\xf3\x02\n" +
 	"\x17CompareHoldingsResponse\x122\n" +
 	"\x06spares\x18\x01 \x03(\v2\x1a.pinfold.rewards.v1.SparesR\x06spares\x12O\n" +
 	"\x06issued\x18\x02 \x03(\v27.pinfold.rewards.v1.CompareHoldingsResponse.IssuedEntryR\x06issued\x12I\n" +
-	"\x04pool\x18\x03 \x03(\v25.pinfold.rewards.v1.CompareHoldingsResponse.PoolEntryR\x04pool\x1a9\n" +
+	"\x04pool\x18\x03 \x03(\v25.pinfold.rewards.v1.CompareHoldingsResponse.PoolEntryR\x04pool\x12\x14\n" +
+	"\x05owned\x18\x04 \x03(\bR\x05owned\x1a9\n" +
 	"\vIssuedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\rR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\x1a7\n" +
@@ -1204,7 +1382,7 @@ const file_pinfold_rewards_v1_ownership_proto_rawDesc = "" +
 	"\n" +
 	"GetOutcome\x12%.pinfold.rewards.v1.GetOutcomeRequest\x1a&.pinfold.rewards.v1.GetOutcomeResponse\"\x05\xa2\x94%\x01\tB,Z*pinfold/proto/pinfold/rewards/v1;rewardsv1b\x06proto3"
 
-var file_pinfold_rewards_v1_ownership_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
+var file_pinfold_rewards_v1_ownership_proto_msgTypes = make([]protoimpl.MessageInfo, 15)
 var file_pinfold_rewards_v1_ownership_proto_goTypes = []any{
 	(*GetEditionsRequest)(nil),      // 0: pinfold.rewards.v1.GetEditionsRequest
 	(*GetEditionsResponse)(nil),     // 1: pinfold.rewards.v1.GetEditionsResponse
@@ -1212,46 +1390,52 @@ var file_pinfold_rewards_v1_ownership_proto_goTypes = []any{
 	(*Holdings)(nil),                // 3: pinfold.rewards.v1.Holdings
 	(*TradeOffer)(nil),              // 4: pinfold.rewards.v1.TradeOffer
 	(*CompareHoldingsRequest)(nil),  // 5: pinfold.rewards.v1.CompareHoldingsRequest
-	(*CompareHoldingsResponse)(nil), // 6: pinfold.rewards.v1.CompareHoldingsResponse
-	(*Spares)(nil),                  // 7: pinfold.rewards.v1.Spares
-	(*GetOutcomeRequest)(nil),       // 8: pinfold.rewards.v1.GetOutcomeRequest
-	(*GetOutcomeResponse)(nil),      // 9: pinfold.rewards.v1.GetOutcomeResponse
-	nil,                             // 10: pinfold.rewards.v1.GetEditionsResponse.IssuedEntry
-	nil,                             // 11: pinfold.rewards.v1.GetEditionsResponse.VisitsEntry
-	nil,                             // 12: pinfold.rewards.v1.CompareHoldingsResponse.IssuedEntry
-	nil,                             // 13: pinfold.rewards.v1.CompareHoldingsResponse.PoolEntry
-	(*v1.EditionsAdopted)(nil),      // 14: pinfold.log.v1.EditionsAdopted
-	(*v1.Copy)(nil),                 // 15: pinfold.log.v1.Copy
-	(v1.TradeRefusal)(0),            // 16: pinfold.log.v1.TradeRefusal
+	(*ClaimedCopies)(nil),           // 6: pinfold.rewards.v1.ClaimedCopies
+	(*CompareHoldingsResponse)(nil), // 7: pinfold.rewards.v1.CompareHoldingsResponse
+	(*Spares)(nil),                  // 8: pinfold.rewards.v1.Spares
+	(*GetOutcomeRequest)(nil),       // 9: pinfold.rewards.v1.GetOutcomeRequest
+	(*GetOutcomeResponse)(nil),      // 10: pinfold.rewards.v1.GetOutcomeResponse
+	nil,                             // 11: pinfold.rewards.v1.GetEditionsResponse.IssuedEntry
+	nil,                             // 12: pinfold.rewards.v1.GetEditionsResponse.VisitsEntry
+	nil,                             // 13: pinfold.rewards.v1.CompareHoldingsResponse.IssuedEntry
+	nil,                             // 14: pinfold.rewards.v1.CompareHoldingsResponse.PoolEntry
+	(*v1.EditionsAdopted)(nil),      // 15: pinfold.log.v1.EditionsAdopted
+	(*v1.Copy)(nil),                 // 16: pinfold.log.v1.Copy
+	(v1.TradeRefusal)(0),            // 17: pinfold.log.v1.TradeRefusal
 }
 var file_pinfold_rewards_v1_ownership_proto_depIdxs = []int32{
-	14, // 0: pinfold.rewards.v1.GetEditionsResponse.editions:type_name -> pinfold.log.v1.EditionsAdopted
-	10, // 1: pinfold.rewards.v1.GetEditionsResponse.issued:type_name -> pinfold.rewards.v1.GetEditionsResponse.IssuedEntry
-	11, // 2: pinfold.rewards.v1.GetEditionsResponse.visits:type_name -> pinfold.rewards.v1.GetEditionsResponse.VisitsEntry
-	15, // 3: pinfold.rewards.v1.Holdings.copies:type_name -> pinfold.log.v1.Copy
+	15, // 0: pinfold.rewards.v1.GetEditionsResponse.editions:type_name -> pinfold.log.v1.EditionsAdopted
+	11, // 1: pinfold.rewards.v1.GetEditionsResponse.issued:type_name -> pinfold.rewards.v1.GetEditionsResponse.IssuedEntry
+	12, // 2: pinfold.rewards.v1.GetEditionsResponse.visits:type_name -> pinfold.rewards.v1.GetEditionsResponse.VisitsEntry
+	16, // 3: pinfold.rewards.v1.Holdings.copies:type_name -> pinfold.log.v1.Copy
 	4,  // 4: pinfold.rewards.v1.Holdings.offers:type_name -> pinfold.rewards.v1.TradeOffer
 	4,  // 5: pinfold.rewards.v1.Holdings.trades:type_name -> pinfold.rewards.v1.TradeOffer
-	15, // 6: pinfold.rewards.v1.TradeOffer.copy:type_name -> pinfold.log.v1.Copy
-	15, // 7: pinfold.rewards.v1.TradeOffer.returned:type_name -> pinfold.log.v1.Copy
-	7,  // 8: pinfold.rewards.v1.CompareHoldingsResponse.spares:type_name -> pinfold.rewards.v1.Spares
-	12, // 9: pinfold.rewards.v1.CompareHoldingsResponse.issued:type_name -> pinfold.rewards.v1.CompareHoldingsResponse.IssuedEntry
-	13, // 10: pinfold.rewards.v1.CompareHoldingsResponse.pool:type_name -> pinfold.rewards.v1.CompareHoldingsResponse.PoolEntry
-	16, // 11: pinfold.rewards.v1.GetOutcomeResponse.refusal:type_name -> pinfold.log.v1.TradeRefusal
-	15, // 12: pinfold.rewards.v1.GetOutcomeResponse.copies:type_name -> pinfold.log.v1.Copy
-	4,  // 13: pinfold.rewards.v1.GetOutcomeResponse.offer:type_name -> pinfold.rewards.v1.TradeOffer
-	0,  // 14: pinfold.rewards.v1.OwnershipService.GetEditions:input_type -> pinfold.rewards.v1.GetEditionsRequest
-	2,  // 15: pinfold.rewards.v1.OwnershipService.GetHoldings:input_type -> pinfold.rewards.v1.GetHoldingsRequest
-	5,  // 16: pinfold.rewards.v1.OwnershipService.CompareHoldings:input_type -> pinfold.rewards.v1.CompareHoldingsRequest
-	8,  // 17: pinfold.rewards.v1.OwnershipService.GetOutcome:input_type -> pinfold.rewards.v1.GetOutcomeRequest
-	1,  // 18: pinfold.rewards.v1.OwnershipService.GetEditions:output_type -> pinfold.rewards.v1.GetEditionsResponse
-	3,  // 19: pinfold.rewards.v1.OwnershipService.GetHoldings:output_type -> pinfold.rewards.v1.Holdings
-	6,  // 20: pinfold.rewards.v1.OwnershipService.CompareHoldings:output_type -> pinfold.rewards.v1.CompareHoldingsResponse
-	9,  // 21: pinfold.rewards.v1.OwnershipService.GetOutcome:output_type -> pinfold.rewards.v1.GetOutcomeResponse
-	18, // [18:22] is the sub-list for method output_type
-	14, // [14:18] is the sub-list for method input_type
-	14, // [14:14] is the sub-list for extension type_name
-	14, // [14:14] is the sub-list for extension extendee
-	0,  // [0:14] is the sub-list for field type_name
+	16, // 6: pinfold.rewards.v1.Holdings.worn:type_name -> pinfold.log.v1.Copy
+	16, // 7: pinfold.rewards.v1.Holdings.for_trade:type_name -> pinfold.log.v1.Copy
+	16, // 8: pinfold.rewards.v1.TradeOffer.copy:type_name -> pinfold.log.v1.Copy
+	16, // 9: pinfold.rewards.v1.TradeOffer.returned:type_name -> pinfold.log.v1.Copy
+	6,  // 10: pinfold.rewards.v1.CompareHoldingsRequest.for_trade:type_name -> pinfold.rewards.v1.ClaimedCopies
+	6,  // 11: pinfold.rewards.v1.CompareHoldingsRequest.verify:type_name -> pinfold.rewards.v1.ClaimedCopies
+	16, // 12: pinfold.rewards.v1.ClaimedCopies.copies:type_name -> pinfold.log.v1.Copy
+	8,  // 13: pinfold.rewards.v1.CompareHoldingsResponse.spares:type_name -> pinfold.rewards.v1.Spares
+	13, // 14: pinfold.rewards.v1.CompareHoldingsResponse.issued:type_name -> pinfold.rewards.v1.CompareHoldingsResponse.IssuedEntry
+	14, // 15: pinfold.rewards.v1.CompareHoldingsResponse.pool:type_name -> pinfold.rewards.v1.CompareHoldingsResponse.PoolEntry
+	17, // 16: pinfold.rewards.v1.GetOutcomeResponse.refusal:type_name -> pinfold.log.v1.TradeRefusal
+	16, // 17: pinfold.rewards.v1.GetOutcomeResponse.copies:type_name -> pinfold.log.v1.Copy
+	4,  // 18: pinfold.rewards.v1.GetOutcomeResponse.offer:type_name -> pinfold.rewards.v1.TradeOffer
+	0,  // 19: pinfold.rewards.v1.OwnershipService.GetEditions:input_type -> pinfold.rewards.v1.GetEditionsRequest
+	2,  // 20: pinfold.rewards.v1.OwnershipService.GetHoldings:input_type -> pinfold.rewards.v1.GetHoldingsRequest
+	5,  // 21: pinfold.rewards.v1.OwnershipService.CompareHoldings:input_type -> pinfold.rewards.v1.CompareHoldingsRequest
+	9,  // 22: pinfold.rewards.v1.OwnershipService.GetOutcome:input_type -> pinfold.rewards.v1.GetOutcomeRequest
+	1,  // 23: pinfold.rewards.v1.OwnershipService.GetEditions:output_type -> pinfold.rewards.v1.GetEditionsResponse
+	3,  // 24: pinfold.rewards.v1.OwnershipService.GetHoldings:output_type -> pinfold.rewards.v1.Holdings
+	7,  // 25: pinfold.rewards.v1.OwnershipService.CompareHoldings:output_type -> pinfold.rewards.v1.CompareHoldingsResponse
+	10, // 26: pinfold.rewards.v1.OwnershipService.GetOutcome:output_type -> pinfold.rewards.v1.GetOutcomeResponse
+	23, // [23:27] is the sub-list for method output_type
+	19, // [19:23] is the sub-list for method input_type
+	19, // [19:19] is the sub-list for extension type_name
+	19, // [19:19] is the sub-list for extension extendee
+	0,  // [0:19] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_rewards_v1_ownership_proto_init() }
@@ -1265,7 +1449,7 @@ func file_pinfold_rewards_v1_ownership_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_rewards_v1_ownership_proto_rawDesc), len(file_pinfold_rewards_v1_ownership_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   14,
+			NumMessages:   15,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

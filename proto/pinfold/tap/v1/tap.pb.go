@@ -276,6 +276,7 @@ type Friend struct {
 	xxx_hidden_Design      *v1.Design             `protobuf:"bytes,6,opt,name=design,proto3"`
 	xxx_hidden_Team        string                 `protobuf:"bytes,7,opt,name=team,proto3"`
 	xxx_hidden_Erased      bool                   `protobuf:"varint,8,opt,name=erased,proto3"`
+	xxx_hidden_Worn        *v11.Copy              `protobuf:"bytes,9,opt,name=worn,proto3"`
 	unknownFields          protoimpl.UnknownFields
 	sizeCache              protoimpl.SizeCache
 }
@@ -361,6 +362,13 @@ func (x *Friend) GetErased() bool {
 	return false
 }
 
+func (x *Friend) GetWorn() *v11.Copy {
+	if x != nil {
+		return x.xxx_hidden_Worn
+	}
+	return nil
+}
+
 func (x *Friend) SetWearer(v string) {
 	x.xxx_hidden_Wearer = v
 }
@@ -393,6 +401,10 @@ func (x *Friend) SetErased(v bool) {
 	x.xxx_hidden_Erased = v
 }
 
+func (x *Friend) SetWorn(v *v11.Copy) {
+	x.xxx_hidden_Worn = v
+}
+
 func (x *Friend) HasCard() bool {
 	if x == nil {
 		return false
@@ -407,12 +419,23 @@ func (x *Friend) HasDesign() bool {
 	return x.xxx_hidden_Design != nil
 }
 
+func (x *Friend) HasWorn() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Worn != nil
+}
+
 func (x *Friend) ClearCard() {
 	x.xxx_hidden_Card = nil
 }
 
 func (x *Friend) ClearDesign() {
 	x.xxx_hidden_Design = nil
+}
+
+func (x *Friend) ClearWorn() {
+	x.xxx_hidden_Worn = nil
 }
 
 type Friend_builder struct {
@@ -438,6 +461,9 @@ type Friend_builder struct {
 	// Whether the friend's account was erased. The friend then has no card, design or team. Only the gateway sets this
 	// field.
 	Erased bool
+	// The trading pin that the friend wears, if details were requested. Draw its edition instead of `design`. It is also
+	// absent while its ownership cannot be checked. Only the gateway sets this field.
+	Worn *v11.Copy
 }
 
 func (b0 Friend_builder) Build() *Friend {
@@ -452,6 +478,7 @@ func (b0 Friend_builder) Build() *Friend {
 	x.xxx_hidden_Design = b.Design
 	x.xxx_hidden_Team = b.Team
 	x.xxx_hidden_Erased = b.Erased
+	x.xxx_hidden_Worn = b.Worn
 	return m0
 }
 
@@ -1579,7 +1606,7 @@ var File_pinfold_tap_v1_tap_proto protoreflect.FileDescriptor
 
 const file_pinfold_tap_v1_tap_proto_rawDesc = "" +
 	"\n" +
-	"\x18pinfold/tap/v1/tap.proto\x12\x0epinfold.tap.v1\x1a\x1epinfold/access/v1/access.proto\x1a\x1apinfold/card/v1/card.proto\x1a\x1cpinfold/card/v1/design.proto\x1a\x18pinfold/log/v1/log.proto\"\xa4\x01\n" +
+	"\x18pinfold/tap/v1/tap.proto\x12\x0epinfold.tap.v1\x1a\x1epinfold/access/v1/access.proto\x1a\x1apinfold/card/v1/card.proto\x1a\x1cpinfold/card/v1/design.proto\x1a\x18pinfold/log/v1/log.proto\x1a\x1cpinfold/log/v1/trading.proto\"\xa4\x01\n" +
 	"\x12ListFriendsRequest\x12\x16\n" +
 	"\x06wearer\x18\x01 \x01(\tR\x06wearer\x12\x17\n" +
 	"\amin_seq\x18\x02 \x01(\x04R\x06minSeq\x12\x1b\n" +
@@ -1592,7 +1619,7 @@ const file_pinfold_tap_v1_tap_proto_rawDesc = "" +
 	"\x05total\x18\x02 \x01(\rR\x05total\x120\n" +
 	"\afriends\x18\x03 \x03(\v2\x16.pinfold.tap.v1.FriendR\afriends\x12&\n" +
 	"\x0fnext_page_token\x18\x04 \x01(\tR\rnextPageToken\x12#\n" +
-	"\rwithout_cards\x18\x05 \x01(\bR\fwithoutCards\"\x83\x02\n" +
+	"\rwithout_cards\x18\x05 \x01(\bR\fwithoutCards\"\xad\x02\n" +
 	"\x06Friend\x12\x16\n" +
 	"\x06wearer\x18\x01 \x01(\tR\x06wearer\x12\x1e\n" +
 	"\n" +
@@ -1603,7 +1630,8 @@ const file_pinfold_tap_v1_tap_proto_rawDesc = "" +
 	"\fprivate_note\x18\x05 \x01(\tR\vprivateNote\x12/\n" +
 	"\x06design\x18\x06 \x01(\v2\x17.pinfold.card.v1.DesignR\x06design\x12\x12\n" +
 	"\x04team\x18\a \x01(\tR\x04team\x12\x16\n" +
-	"\x06erased\x18\b \x01(\bR\x06erased\"W\n" +
+	"\x06erased\x18\b \x01(\bR\x06erased\x12(\n" +
+	"\x04worn\x18\t \x01(\v2\x14.pinfold.log.v1.CopyR\x04worn\"W\n" +
 	"\x0eGetPairRequest\x12\x16\n" +
 	"\x06wearer\x18\x01 \x01(\tR\x06wearer\x12\x14\n" +
 	"\x05other\x18\x02 \x01(\tR\x05other\x12\x17\n" +
@@ -1696,34 +1724,36 @@ var file_pinfold_tap_v1_tap_proto_goTypes = []any{
 	(*SettleResponse)(nil),        // 13: pinfold.tap.v1.SettleResponse
 	(*v1.Shown)(nil),              // 14: pinfold.card.v1.Shown
 	(*v1.Design)(nil),             // 15: pinfold.card.v1.Design
-	(v11.Ending)(0),               // 16: pinfold.log.v1.Ending
-	(v11.Refusal)(0),              // 17: pinfold.log.v1.Refusal
+	(*v11.Copy)(nil),              // 16: pinfold.log.v1.Copy
+	(v11.Ending)(0),               // 17: pinfold.log.v1.Ending
+	(v11.Refusal)(0),              // 18: pinfold.log.v1.Refusal
 }
 var file_pinfold_tap_v1_tap_proto_depIdxs = []int32{
 	2,  // 0: pinfold.tap.v1.ListFriendsResponse.friends:type_name -> pinfold.tap.v1.Friend
 	14, // 1: pinfold.tap.v1.Friend.card:type_name -> pinfold.card.v1.Shown
 	15, // 2: pinfold.tap.v1.Friend.design:type_name -> pinfold.card.v1.Design
-	4,  // 3: pinfold.tap.v1.ListBlockedResponse.blocked:type_name -> pinfold.tap.v1.Pair
-	16, // 4: pinfold.tap.v1.GetFriendshipResponse.ending:type_name -> pinfold.log.v1.Ending
-	11, // 5: pinfold.tap.v1.GetOutcomesResponse.refused:type_name -> pinfold.tap.v1.RefusedCount
-	17, // 6: pinfold.tap.v1.RefusedCount.refusal:type_name -> pinfold.log.v1.Refusal
-	0,  // 7: pinfold.tap.v1.TapService.ListFriends:input_type -> pinfold.tap.v1.ListFriendsRequest
-	7,  // 8: pinfold.tap.v1.TapService.GetFriendship:input_type -> pinfold.tap.v1.GetFriendshipRequest
-	3,  // 9: pinfold.tap.v1.TapService.GetPair:input_type -> pinfold.tap.v1.GetPairRequest
-	5,  // 10: pinfold.tap.v1.TapService.ListBlocked:input_type -> pinfold.tap.v1.ListBlockedRequest
-	9,  // 11: pinfold.tap.v1.TapService.GetOutcomes:input_type -> pinfold.tap.v1.GetOutcomesRequest
-	12, // 12: pinfold.tap.v1.TapService.Settle:input_type -> pinfold.tap.v1.SettleRequest
-	1,  // 13: pinfold.tap.v1.TapService.ListFriends:output_type -> pinfold.tap.v1.ListFriendsResponse
-	8,  // 14: pinfold.tap.v1.TapService.GetFriendship:output_type -> pinfold.tap.v1.GetFriendshipResponse
-	4,  // 15: pinfold.tap.v1.TapService.GetPair:output_type -> pinfold.tap.v1.Pair
-	6,  // 16: pinfold.tap.v1.TapService.ListBlocked:output_type -> pinfold.tap.v1.ListBlockedResponse
-	10, // 17: pinfold.tap.v1.TapService.GetOutcomes:output_type -> pinfold.tap.v1.GetOutcomesResponse
-	13, // 18: pinfold.tap.v1.TapService.Settle:output_type -> pinfold.tap.v1.SettleResponse
-	13, // [13:19] is the sub-list for method output_type
-	7,  // [7:13] is the sub-list for method input_type
-	7,  // [7:7] is the sub-list for extension type_name
-	7,  // [7:7] is the sub-list for extension extendee
-	0,  // [0:7] is the sub-list for field type_name
+	16, // 3: pinfold.tap.v1.Friend.worn:type_name -> pinfold.log.v1.Copy
+	4,  // 4: pinfold.tap.v1.ListBlockedResponse.blocked:type_name -> pinfold.tap.v1.Pair
+	17, // 5: pinfold.tap.v1.GetFriendshipResponse.ending:type_name -> pinfold.log.v1.Ending
+	11, // 6: pinfold.tap.v1.GetOutcomesResponse.refused:type_name -> pinfold.tap.v1.RefusedCount
+	18, // 7: pinfold.tap.v1.RefusedCount.refusal:type_name -> pinfold.log.v1.Refusal
+	0,  // 8: pinfold.tap.v1.TapService.ListFriends:input_type -> pinfold.tap.v1.ListFriendsRequest
+	7,  // 9: pinfold.tap.v1.TapService.GetFriendship:input_type -> pinfold.tap.v1.GetFriendshipRequest
+	3,  // 10: pinfold.tap.v1.TapService.GetPair:input_type -> pinfold.tap.v1.GetPairRequest
+	5,  // 11: pinfold.tap.v1.TapService.ListBlocked:input_type -> pinfold.tap.v1.ListBlockedRequest
+	9,  // 12: pinfold.tap.v1.TapService.GetOutcomes:input_type -> pinfold.tap.v1.GetOutcomesRequest
+	12, // 13: pinfold.tap.v1.TapService.Settle:input_type -> pinfold.tap.v1.SettleRequest
+	1,  // 14: pinfold.tap.v1.TapService.ListFriends:output_type -> pinfold.tap.v1.ListFriendsResponse
+	8,  // 15: pinfold.tap.v1.TapService.GetFriendship:output_type -> pinfold.tap.v1.GetFriendshipResponse
+	4,  // 16: pinfold.tap.v1.TapService.GetPair:output_type -> pinfold.tap.v1.Pair
+	6,  // 17: pinfold.tap.v1.TapService.ListBlocked:output_type -> pinfold.tap.v1.ListBlockedResponse
+	10, // 18: pinfold.tap.v1.TapService.GetOutcomes:output_type -> pinfold.tap.v1.GetOutcomesResponse
+	13, // 19: pinfold.tap.v1.TapService.Settle:output_type -> pinfold.tap.v1.SettleResponse
+	14, // [14:20] is the sub-list for method output_type
+	8,  // [8:14] is the sub-list for method input_type
+	8,  // [8:8] is the sub-list for extension type_name
+	8,  // [8:8] is the sub-list for extension extendee
+	0,  // [0:8] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_tap_v1_tap_proto_init() }

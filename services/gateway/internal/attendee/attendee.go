@@ -68,6 +68,7 @@ func (h *API) Register(s grpc.ServiceRegistrar) {
 	gatewayv1.RegisterEmailServiceServer(s, h.email)
 	gatewayv1.RegisterAttendeeMailServiceServer(s, h.notify)
 	gatewayv1.RegisterTradingServiceServer(s, h.trade)
+	gatewayv1.RegisterParticipantServiceServer(s, h.trade)
 	gatewayv1.RegisterUpdateServiceServer(s, h.updates)
 }
 

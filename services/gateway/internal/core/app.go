@@ -20,6 +20,7 @@ import (
 	"pinfold/internal/vault"
 	"pinfold/services/gateway/internal/core/auth"
 	"pinfold/services/gateway/internal/core/backend"
+	"pinfold/services/gateway/internal/core/choices"
 	"pinfold/services/gateway/internal/core/clock"
 	"pinfold/services/gateway/internal/core/commit"
 	"pinfold/services/gateway/internal/core/editions"
@@ -67,6 +68,7 @@ type App struct {
 	Guests      *guestlist.List
 	Mail        *eventmail.Service
 	Editions    *editions.Source
+	Choices     *choices.Keeper
 	Schedule    *schedule.Mover
 
 	names atomic.Pointer[Names]
@@ -99,6 +101,8 @@ func (a *App) Connect(end eventlog.Position, brandingDir string, mail mailing.Fl
 	a.Poster = poster.New(poster.Options{GuestPins: a.GuestPins, Now: a.Now, Barrier: a.Barrier, Roster: a.Roster, Vault: a.Vault})
 	a.Guests = guestlist.New(guestlist.Options{URL: a.PublicURL, Now: a.Now, Logger: a.Logger, Barrier: a.Barrier, Vault: a.Vault})
 	a.Editions = &editions.Source{Services: a.Services, Log: a.Log, Committer: a.Committer, Hub: a.Hub, Vault: a.Vault}
+	a.Choices = choices.New(a.Editions)
+	a.Hub.OnTrade = a.Choices.Traded
 	a.Schedule = &schedule.Mover{
 		Now: a.Now, Clock: a.Timekeeper,
 		Logger: a.Logger, Barrier: a.Barrier, Vault: a.Vault, Editions: a.Editions, Brand: a.Brand,
@@ -125,7 +129,7 @@ func (a *App) Jobs() Jobs {
 		job.Clock:    {a.Timekeeper.Run, job.Poll(a.Timekeeper.Reasons)},
 		job.Rotation: {a.Auth.RotateKeys, job.Poll(a.Auth.RotationReasons)},
 		job.Secrets:  {a.Auth.RefreshSecrets},
-		job.CleanUp:  {a.Auth.RevokeDenied, a.Guests.Run},
+		job.CleanUp:  {a.Auth.RevokeDenied, a.Guests.Run, a.Choices.Run},
 		job.Branding: {a.Brand.Run, job.Poll(a.Brand.Reasons)},
 		job.Sending:  {a.Mail.Run},
 	}

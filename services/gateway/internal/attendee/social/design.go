@@ -50,6 +50,8 @@ func (h *Handler) SetDesign(ctx context.Context, req *gatewayv1.SetDesignRequest
 		if err := designstore.SetPrintOnBadge(ctx, h.Vault, w, req.GetPrintOnBadge()); err != nil {
 			return nil, rpcerr.FromVault(err)
 		}
+	} else if err := h.Choices.TakeOff(ctx, w); err != nil { // a worn pin would hide the new design
+		return nil, err
 	}
 	return h.myDesign(w)
 }

@@ -14,6 +14,7 @@ import (
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/social/card"
+	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
@@ -95,14 +96,33 @@ func (h *Handler) ListFriends(ctx context.Context, req *tapv1.ListFriendsRequest
 	return list, nil
 }
 
-// addDetails adds meeting times and private notes to the caller's own friends list. If the notes cannot be read, it sets
+// addDetails adds meeting times, worn pins and private notes to the caller's own friends list. If the notes cannot be read, it sets
 // without_cards, so that an app does not conclude that they were deleted.
 func (h *Handler) addDetails(ctx context.Context, list *tapv1.ListFriendsResponse) {
 	token := gate.CallerOf(ctx).Token // the gate only lets a session list its own friends
 	if !list.GetWithoutCards() && h.addNotes(token.Wearer, list.GetFriends()) != nil {
 		list.SetWithoutCards(true)
 	}
+	if !list.GetWithoutCards() {
+		h.addWorn(ctx, list.GetFriends())
+	}
 	h.AddMeetingTimes(ctx, list.GetFriends())
+}
+
+// addWorn adds the trading pins that the friends wear. If the rewards service is unavailable, they show their own designs.
+func (h *Handler) addWorn(ctx context.Context, friends []*tapv1.Friend) {
+	var ids []fact.WearerID // filled only if anyone has made a choice
+	worn, _ := h.Choices.ShownToFriends(ctx, func(yield func(fact.WearerID) bool) {
+		for _, f := range friends {
+			w, _ := fact.ParseWearerID(f.GetWearer()) // ListFriends has checked it
+			if ids = append(ids, w); !yield(w) {
+				return
+			}
+		}
+	})
+	for i, w := range ids {
+		friends[i].SetWorn(eventlog.CopyToProto(worn[w].Copy))
+	}
 }
 
 // exportPage is how many friends a part of the file has: some hundred kB at most.

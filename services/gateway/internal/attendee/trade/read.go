@@ -58,7 +58,7 @@ func (h *Handler) HoldingsAt(ctx context.Context, minSeq uint64) (*rewardsv1.Hol
 	if err != nil {
 		return nil, err
 	}
-	holdings, err := h.Services.Ownership.GetHoldings(ctx, rewardsv1.GetHoldingsRequest_builder{
+	holdings, err := h.Choices.GetHoldings(ctx, rewardsv1.GetHoldingsRequest_builder{
 		Wearer: gate.CallerOf(ctx).Token.Wearer.String(), Day: int32(day), MinSeq: max(minSeq, uint64(c.Adopted)),
 	}.Build())
 	if err != nil {
@@ -98,7 +98,7 @@ func (h *Handler) ListSpares(ctx context.Context, req *gatewayv1.ListSparesReque
 	var all []*rewardsv1.Spares
 	var b gatewayv1.ListSparesResponse_builder
 	for at := 0; at == 0 || at < len(friends); at += friendsPerPage { // without friends, the call still returns the counts
-		compared, err := h.Services.Ownership.CompareHoldings(ctx, rewardsv1.CompareHoldingsRequest_builder{
+		compared, err := h.Choices.CompareHoldings(ctx, rewardsv1.CompareHoldingsRequest_builder{
 			Wearer: wearer.String(), Others: friends[at:min(at+friendsPerPage, len(friends))], MinSeq: max(req.GetMinSeq(), h.Editions.Seen()),
 			Day: int32(day),
 		}.Build())

@@ -23,9 +23,10 @@ import (
 	"pinfold/services/gateway/internal/core/rpcerr"
 )
 
-// Handler implements TradingService.
+// Handler implements TradingService and ParticipantService.
 type Handler struct {
 	gatewayv1.UnsafeTradingServiceServer
+	gatewayv1.UnsafeParticipantServiceServer
 	*core.App
 }
 
@@ -165,6 +166,9 @@ func (h *Handler) AnswerOffer(ctx context.Context, req *gatewayv1.AnswerOfferReq
 			return nil, err
 		}
 		if err := h.checkPartner(ctx, t.wearer, sender); err != nil {
+			return nil, err
+		}
+		if err := h.Choices.Prune(ctx, t.wearer, sender); err != nil {
 			return nil, err
 		}
 	}

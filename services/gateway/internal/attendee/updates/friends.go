@@ -3,12 +3,15 @@ package updates
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 
 	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault/notestore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	logv1 "pinfold/proto/pinfold/log/v1"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
 	"pinfold/services/gateway/internal/core/profile"
 	"pinfold/services/gateway/internal/core/watch"
@@ -25,6 +28,8 @@ func (r *reading) readFriends(ctx context.Context, ready bool) error {
 	if err != nil {
 		return err
 	}
+	unverified := ready && r.addWorn(ctx, candidates) != nil
+	read := candidates
 	if replace && ready {
 		if missing, ok := r.missingFriends(candidates); ok {
 			candidates, replace = candidates[:missing], false
@@ -35,15 +40,35 @@ func (r *reading) readFriends(ctx context.Context, ready bool) error {
 		c := &candidates[i]
 		contact.AddTo(c.item)
 		c.item.SetPrivateNote(contact.note)
-		c.content = friendDigest(profileDigest(contact.Profile), contact.note)
+		c.content = friendDigest(profileDigest(contact.Profile), contact.note, c.item.GetWorn())
 	}
-	untimed := r.addMeetingTimes(ctx, candidates)
+	incomplete := r.addMeetingTimes(ctx, candidates)
+	if unverified { // they show their own designs until a retry succeeds
+		for _, c := range read {
+			incomplete = append(incomplete, c.entry)
+		}
+	}
 	changed := settle(candidates, err == nil)
 	if r.differs("friends", r.friends.digest()) {
 		r.update.SetFriends(gatewayv1.FriendChanges_builder{Replace: replace, Changed: changed, Removed: removed, WithoutCards: err != nil}.Build())
 	}
-	for _, e := range untimed {
+	for _, e := range incomplete {
 		e.stale, err = true, cmp.Or(err, errIncomplete)
+	}
+	return err
+}
+
+// addWorn adds the trading pins that the friends wear.
+func (r *reading) addWorn(ctx context.Context, candidates []friendCandidate) error {
+	worn, err := r.Choices.ShownToFriends(ctx, func(yield func(fact.WearerID) bool) {
+		for _, c := range candidates {
+			if !yield(c.wearer) {
+				return
+			}
+		}
+	})
+	for _, c := range candidates {
+		c.item.SetWorn(eventlog.CopyToProto(worn[c.wearer].Copy))
 	}
 	return err
 }
@@ -111,7 +136,7 @@ func (r *reading) missingFriends(all []friendCandidate) (missing int, ok bool) {
 		if err != nil {
 			return 0, false
 		}
-		all[i].content = friendDigest(digest(profile), notes[c.wearer])
+		all[i].content = friendDigest(digest(profile), notes[c.wearer], c.item.GetWorn())
 	}
 	if r.resumeFriends {
 		return resume(all, version, len(all))
@@ -153,7 +178,10 @@ func profileDigest(p profile.Profile) digest {
 }
 
 // friendDigest omits the meeting time, which never changes within a friendship.
-func friendDigest(profile digest, note string) digest {
+func friendDigest(profile digest, note string, worn *logv1.Copy) digest {
+	if worn != nil {
+		profile = digestOf(fmt.Appendf(nil, "%d %d %v", worn.GetEdition(), worn.GetNumber(), profile))
+	}
 	if note == "" {
 		return profile
 	}

@@ -30,6 +30,8 @@ type Hub struct {
 	OnSessionsEnded func(fact.WearerID)
 	// OnRequest, if set, receives each QR half. It must not block or call the hub. Set it before Run.
 	OnRequest func(eventlog.Message)
+	// OnTrade, if set, receives each trade and the sequence of its acceptance. It must not block or call the hub. Set it before Run.
+	OnTrade func(fact.CopiesTraded, fact.Seq)
 	// Updates holds the subscriptions of update streams.
 	Updates *Subscriptions
 
@@ -211,6 +213,9 @@ func (h *Hub) pass(ctx context.Context, m eventlog.Message) error {
 	h.pos = m.Position(h.pos.Epoch)
 	if _, adopted := e.Fact.(fact.EditionsAdopted); adopted {
 		h.editions = m.Seq
+	}
+	if trade, traded := e.Fact.(fact.CopiesTraded); traded && h.OnTrade != nil {
+		h.OnTrade(trade, e.Derivation.Cause)
 	}
 	if e.Fact != nil {
 		h.Updates.factRead(e, wearers)

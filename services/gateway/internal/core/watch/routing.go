@@ -7,6 +7,7 @@ import (
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/badgestore"
 	"pinfold/internal/vault/cardstore"
+	"pinfold/internal/vault/choicestore"
 	"pinfold/internal/vault/designstore"
 	"pinfold/internal/vault/invitationstore"
 	"pinfold/internal/vault/notestore"
@@ -119,6 +120,9 @@ func (u *Subscriptions) VaultChanged(c vault.Change) {
 		u.markFollowers(c.Wearer, 0)
 	case designstore.Changed:
 		u.byWearer.mark(c.Wearer, Design, 0)
+		u.markFollowers(c.Wearer, 0)
+	case choicestore.Changed:
+		u.byWearer.mark(c.Wearer, Holdings, 0)
 		u.markFollowers(c.Wearer, 0)
 	case badgestore.Changed:
 		u.byWearer.mark(c.Wearer, Account|heldRequests, 0)

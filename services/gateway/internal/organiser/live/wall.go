@@ -230,6 +230,7 @@ func (h *Handler) show(ctx context.Context) error {
 	group.Go(func() error { return s.draw(ctx) })
 	group.Go(func() error { return s.walk(ctx) })
 	group.Go(func() error { return s.followRare(ctx) })
+	group.Go(func() error { return s.followWorn(ctx) })
 	err = group.Wait()
 	h.mu.Lock()
 	h.whole = nil

@@ -1,0 +1,27 @@
+package trade
+
+import (
+	"context"
+
+	"pinfold/internal/serve/gate"
+	"pinfold/internal/storage/eventlog"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+)
+
+// WearCopy implements ParticipantService. Like the design, the worn pin can also change while trading is off or closed.
+func (h *Handler) WearCopy(ctx context.Context, req *gatewayv1.WearCopyRequest) (*gatewayv1.WearCopyResponse, error) {
+	w := gate.CallerOf(ctx).Token.Wearer
+	if !req.HasCopy() {
+		return &gatewayv1.WearCopyResponse{}, h.Choices.TakeOff(ctx, w)
+	}
+	return &gatewayv1.WearCopyResponse{}, h.Choices.Wear(ctx, w, eventlog.CopyFromProto(req.GetCopy()), h.Now())
+}
+
+// MarkForTrade implements ParticipantService.
+func (h *Handler) MarkForTrade(ctx context.Context, req *gatewayv1.MarkForTradeRequest) (*gatewayv1.MarkForTradeResponse, error) {
+	w, c := gate.CallerOf(ctx).Token.Wearer, eventlog.CopyFromProto(req.GetCopy())
+	if !req.GetForTrade() {
+		return &gatewayv1.MarkForTradeResponse{}, h.Choices.Unmark(ctx, w, c.Edition)
+	}
+	return &gatewayv1.MarkForTradeResponse{}, h.Choices.Mark(ctx, w, c)
+}
