@@ -1,6 +1,7 @@
 /** Computes the album of trading pins and the best swaps from the event's editions and the wearer's holdings. */
 
 import { closingDay } from "./calendar.js";
+import { includesTrade } from "./tried.js";
 
 /**
  * @import { Edition, Series, Spares } from "../../lib/messages.js"
@@ -81,13 +82,16 @@ export const copyToGive = ({ id, numbers }) => ({ edition: id, number: numbers.a
 /**
  * Returns the best swap in which both people give a spare and get a pin that they lack. It prefers pins of equal rarity, then a rare pin or
  * one that has left the packs, and then the spare of which the wearer has most. It never suggests a rare pin for a common one.
- * @param {Map<number, Entry>} entries @param {Spares} spares may be older than the entries @param {number} [wanted] the only edition to ask for
+ * @param {Map<number, Entry>} entries @param {Spares & { tried?: import("./tried.js").Tried[] }} spares may be older than the entries
+ * @param {number} [wanted] the only edition to ask for
  * @returns {Swap | undefined}
  */
-export function bestSwap(entries, { has, lacks }, wanted) {
+export function bestSwap(entries, { wearer, has, lacks, tried = [] }, wanted) {
 	const gets = has.flatMap(id => entries.get(id) ?? []).filter(entry => !isOwned(entry) && (!wanted || entry.id === wanted));
 	const gives = lacks.flatMap(id => entries.get(id) ?? []).filter(entry => entry.numbers.length > 1);
 	const score = (/** @type {Swap} */ { give, get }) =>
 		(!give.limit === !get.limit ? 400 : 0) + (get.limit ? 200 : 0) + (get.when === "past" ? 100 : 0) + Math.min(give.numbers.length, 99);
-	return gets.flatMap(get => gives.filter(give => get.limit || !give.limit).map(give => ({ give, get }))).sort((a, b) => score(b) - score(a)).at(0);
+	return gets.flatMap(get => gives.filter(give => get.limit || !give.limit).map(give => ({ give, get })))
+		.filter(({ give, get }) => !includesTrade(tried, { friend: wearer, give: give.id, get: get.id }))
+		.sort((a, b) => score(b) - score(a)).at(0);
 }

@@ -20,6 +20,7 @@ import { serialize } from "./serialize.js";
  * @property {{ pack: number, epoch: number, owned: number[] }} opening the pack whose pins the wearer has yet to see, or 0, and their editions before it
  * @property {{ keys: string[] }} seenTrades the completed trades that are no longer news
  * @property {{ numbers: number[] }} celebratedSeries the completed series that are no longer news
+ * @property {{ trades: import("./tried.js").Tried[] }} tried the trades that are not suggested again
  * @property {api.MyCard} card
  * @property {api.MyDesign} design
  * @property {api.AccountState} account
@@ -48,7 +49,7 @@ const keys = {
 	design: ["GetDesign"], scans: ["ListScans"], layout: ["friends layout"], standing: ["GetStanding"], stepsStanding: ["GetStepsStanding"],
 	announcements: ["announcements"], readAnnouncements: ["read announcements"],
 	editions: ["editions"], holdings: ["holdings"], opening: ["opening pack"], seenTrades: ["seen trades"],
-	celebratedSeries: ["celebrated series"],
+	celebratedSeries: ["celebrated series"], tried: ["tried trades"],
 	MEDAL_BRONZE: ["GetCertificate", "MEDAL_BRONZE"], MEDAL_SILVER: ["GetCertificate", "MEDAL_SILVER"], MEDAL_GOLD: ["GetCertificate", "MEDAL_GOLD"],
 };
 const names = /** @type {(keyof Parts)[]} */ (Object.keys(keys));

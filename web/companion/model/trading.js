@@ -4,6 +4,7 @@ import { Refused, persist, sleep } from "../../lib/api.js";
 import { Resource } from "../../lib/ui/resource.js";
 import { nextPackDay } from "./calendar.js";
 import { copyToGive, entriesOf, isOwned } from "./editions.js";
+import { recordTried } from "./tried.js";
 
 /**
  * @import { Copy, ListSparesResponse, Methods, TradeOffer } from "../../lib/messages.js"
@@ -36,6 +37,8 @@ export class Trading {
 	#gone = [];
 	/** By friend, or by "" for all friends. @type {Map<string, Resource<ListSparesResponse>>} */
 	#spares = new Map();
+	/** The request id of each friend's offer whose response was lost. @type {Map<string, string>} */
+	#unconfirmed = new Map();
 
 	/** @param {import("../../lib/app.js").App} app @param {import("./store.js").Store} store */
 	constructor(app, store) {
@@ -124,9 +127,18 @@ export class Trading {
 			if (was?.nextPack && holdings.packs + holdings.nextPack > was.packs + was.nextPack) this.#earnedMs = Date.now();
 			const live = [...holdings.offers, ...holdings.trades].map(keyOf);
 			this.#gone.push(...was?.offers.filter(offer => offer.sender === this.#app.wearer && !this.#answered.has(offer.id) && !live.includes(keyOf(offer))) ?? []);
+			const undeclined = was?.offers.filter(offer => position?.epoch !== now?.epoch || this.#tradedOrWithdrawn(offer));
+			recordTried(this.#store, this.#app.wearer, { open: holdings.offers, undeclined });
+			// The wearer sees that these offers have arrived, so their next press is a new offer.
+			for (const { recipient } of holdings.offers) this.#unconfirmed.delete(recipient);
 			const keys = holdings.trades.map(keyOf).filter(key => seenTrades?.keys.includes(key) ?? true); // a new device has no news
 			if (keys.length !== seenTrades?.keys.length) this.#store.set({ seenTrades: { keys } });
 		}, { signal });
+	}
+
+	/** @param {TradeOffer} offer */
+	#tradedOrWithdrawn({ id, sender }) {
+		return this.#store.state.holdings?.trades.some(trade => trade.id === id) || sender === this.#app.wearer && this.#answered.has(id);
 	}
 
 	/**
@@ -176,8 +188,17 @@ export class Trading {
 
 	/** @param {string} friend @param {Entry} give @param {Entry} [get] absent for a gift */
 	async offer(friend, give, get) {
-		const { id } = await this.command("MakeOffer", { friend, copy: copyToGive(give), wanted: get?.id ?? 0 });
-		await this.#streamShows(() => this.offers.some(offer => offer.id === id));
+		const terms = { friend, copy: copyToGive(give), wanted: get?.id ?? 0 };
+		const requestId = this.#unconfirmed.get(friend) ?? crypto.randomUUID();
+		this.#unconfirmed.set(friend, requestId);
+		const made = await this.command("MakeOffer", { ...terms, requestId }).catch(error => {
+			if (error.code === "invalid_argument") return this.command("MakeOffer", terms); // an earlier gateway knows no request id
+			if (!error.passes) this.#unconfirmed.delete(friend);
+			throw error;
+		});
+		this.#unconfirmed.delete(friend);
+		recordTried(this.#store, this.#app.wearer, { open: [made] });
+		await this.#streamShows(() => this.offers.some(offer => offer.id === made.id));
 	}
 
 	/** Accepts, declines or withdraws an offer. @param {TradeOffer} offer @param {boolean} accept */
@@ -198,12 +219,18 @@ export class Trading {
 
 	/** The loaded spares of all friends. */
 	get spares() {
-		return this.#spares.get("")?.value?.friends ?? [];
+		return this.#spares.get("")?.value?.friends.map(spares => this.#withTried(spares)) ?? [];
 	}
 
 	/** The spares that were loaded for one friend. @param {string} friend */
 	sparesOf(friend) {
-		return this.#spares.get(friend)?.value?.friends[0];
+		const spares = this.#spares.get(friend)?.value?.friends[0];
+		return spares && this.#withTried(spares);
+	}
+
+	/** Adds the trades that bestSwap must skip. @param {import("../../lib/messages.js").Spares} spares */
+	#withTried(spares) {
+		return { ...spares, tried: this.#store.state.tried?.trades };
 	}
 
 	/** How many copies of a limited edition exist, once that is loaded. @param {number} edition */
