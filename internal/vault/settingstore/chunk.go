@@ -25,9 +25,13 @@ const (
 // chunk.<time of writing>-<random text>.
 var ChunkKind = &vault.Kind{Name: "setting chunks", Prefix: chunkPrefix, Clear: vault.ClearRules{Keep: true}}
 
+func newChunkKey(at fact.UnixMilli) string {
+	return fmt.Sprintf("%s%d-%s", chunkPrefix, int64(at), rand.Text())
+}
+
 func putChunks(ctx context.Context, v *vault.Vault, value []byte, at fact.UnixMilli) (keys []string, err error) {
 	for part := range slices.Chunk(value, chunkSize) {
-		key := fmt.Sprintf("%s%d-%s", chunkPrefix, int64(at), rand.Text())
+		key := newChunkKey(at)
 		if _, err := v.Put(ctx, key, part, 0); err != nil {
 			return nil, err
 		}

@@ -21,7 +21,7 @@ import (
 const prefix = "setting."
 
 // Kind describes the settings to the vault.
-var Kind = &vault.Kind{Name: "settings", Prefix: prefix, Clear: vault.ClearRules{Keep: true}}
+var Kind = &vault.Kind{Name: "settings", Prefix: prefix, Restore: vault.RestoreRules{Revise: reviseSigns}, Clear: vault.ClearRules{Keep: true}}
 
 // MaxTotal limits the bytes of all values together, because every gateway holds the whole vault in memory.
 const MaxTotal = 32 << 20
