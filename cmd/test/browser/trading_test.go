@@ -48,6 +48,16 @@ func onlyInPacks(ids ...uint32) func(*gatewayv1.Editions) {
 	}
 }
 
+// allInPacks undoes onlyInPacks, so that the album shows the whole series again.
+func (v *venue) allInPacks() {
+	v.t.Helper()
+	v.editTrading(func(e *gatewayv1.Editions) {
+		for _, edition := range e.GetSeries()[0].GetEditions() {
+			edition.SetWeight(10)
+		}
+	})
+}
+
 func (v guest) seesTrading(words string) {
 	v.Helper()
 	v.visitor.sees(v.textIn(words, "trading"))
@@ -70,10 +80,20 @@ func (v guest) ownsCopies(edition, n int) {
 	v.until(fmt.Sprintf(`(tile => tile && Number(tile.querySelector(".count")?.textContent.slice(1) ?? tile.matches(".owned > *")) === %d)(document.querySelector('.series [value="%d"]'))`, n, edition))
 }
 
+// finishAnimations skips to the end of each animation. It pauses the one that closes the celebration of a series.
+func (v guest) finishAnimations() {
+	v.Helper()
+	v.until(`document.getAnimations().every(a => {
+		if (a.animationName === "celebration-end" && a.effect.target.querySelector(".completed")) a.pause();
+		else if (a.effect.getTiming().iterations !== Infinity) a.finish();
+		return true;
+	})`)
+}
+
 // checkTrading checks a screen's layout once its animations have ended. With -pictures, it returns a screenshot.
 func (v guest) checkTrading(screen string) (picture []byte) {
 	v.Helper()
-	v.until(`document.getAnimations().every(a => (a.effect.getTiming().iterations === Infinity || a.finish(), true))`)
+	v.finishAnimations()
 	v.checkLayout("trading-" + screen)
 	if *shots != "" {
 		v.light("dark")
@@ -140,6 +160,8 @@ func TestCompanionTrading(t *testing.T) {
 	ana.wantTexts(".reveal small, .reveal .chip", "No. 1", "New", "No. 2", "Spare", "No. 3", "Spare")
 	ana.checkTrading("pack")
 	ana.tapOn(".reveal .done")
+	ana.seesTrading("seriesComplete") // the other pins are withdrawn
+	ana.tapOn(".celebration > button")
 	ana.ownsCopies(fox, 3)
 	ana.seesTrading("noPacks")
 
@@ -156,19 +178,19 @@ func TestCompanionTrading(t *testing.T) {
 	ben.checkTrading("place")
 	ben.tapOn(".reveal .done")
 
-	t.Log("A new friend earns a pack")
+	t.Log("A new friend earns a pack, which changes the trade that the other person is suggested")
 	ana.showView("tap")
 	ben.goToFragment(fragmentOf(ana.scan()))
 	ben.press("connect")
 	ana.seesTrading("earned")
 	ana.checkTrading("earned")
 	v.editTrading(onlyInPacks(cat))
-	ben.showView("trade")
-	ben.tapOn(".packs .act")
-	ben.ownsCopies(cat, 3)
+	ben.tapOn(".meeting .open-pack")
+	ana.wantTexts(".meeting .terms bdi", "Fox", "Cat")
 	v.editTrading(onlyInPacks(lion))
 	ben.tapOn(".reveal .act")
 	ben.seesTrading("numberOf({ n: 3, all: 40 })")
+	v.allInPacks()
 	ben.checkTrading("rare")
 	ben.tapOn(".reveal .done")
 
@@ -185,7 +207,7 @@ func TestCompanionTrading(t *testing.T) {
 
 	t.Log("The suggested swap takes two presses to send and one to accept")
 	ana.showView("friends")
-	ben.showView("tap")
+	ben.showView("me")
 	ana.tapOn(".collection .pinboard button")
 	ana.wantTexts(".sheet .terms bdi", "Fox", "Cat")
 	swap := ana.checkTrading("friend")
@@ -222,7 +244,7 @@ func TestCompanionTrading(t *testing.T) {
 	give()
 	ben.until(usable(".trade-received", "true"))
 	ana.tapOn(".sheet .withdraw")
-	ben.until(`!document.querySelector(".trade-received")`)
+	ben.until(`!document.querySelector(".trading .trade-received")`)
 	give()
 	ben.showView("friends")
 	ben.tapOn(`.switcher [value="list"]`)
@@ -252,7 +274,7 @@ func TestCompanionTrading(t *testing.T) {
 	}
 	ben.tapOn(".trade-received .accept")
 	ben.ownsCopies(cat, 3)
-	ana.open("#tap")
+	ana.open("#me")
 	ana.tapOn("#met .trade-done")
 	ana.seesTrading(`gaveTo({ name: "Ben" })`)
 	ana.ownsCopies(cat, 0)
@@ -261,6 +283,7 @@ func TestCompanionTrading(t *testing.T) {
 	v.editTrading(onlyInPacks(panda, bee, whale))
 	ana.tapOn(".packs .act")
 	ana.until(`document.querySelectorAll(".reveal .copy").length === 3`)
+	v.allInPacks()
 	pack := ana.checkTrading("mixed")
 	ana.tapOn(".reveal .done")
 	if album := ana.checkTrading("album"); *pictures != "" {
@@ -359,7 +382,7 @@ const pauseLongTimers = `(start => {
 // TestCompanionTradePresses presses on the Trade tab while a pack and an offer arrive.
 func TestCompanionTradePresses(t *testing.T) {
 	t.Parallel()
-	const fox = 101
+	const fox, cat = 101, 102
 	v := startVenue(t)
 	v.editTrading(func(e *gatewayv1.Editions) {
 		e.SetOn(true)
@@ -382,6 +405,9 @@ func TestCompanionTradePresses(t *testing.T) {
 	ben.release()
 	ben.ownsCopies(fox, 3)
 	ben.tapOn(".reveal .done")
+	ben.seesTrading("seriesComplete")
+	ben.tapOn(".celebration > button")
+	v.allInPacks()
 
 	t.Log("A first offer puts Accept where the album was")
 	ana.showView("trade")
@@ -412,4 +438,26 @@ func TestCompanionTradePresses(t *testing.T) {
 	ana.tapOn(".trading .decline")
 	ben.until(usable(".sheet .choose", "true"))
 	ana.ownsCopies(fox, 0)
+
+	t.Log("Both press Offer before they see the other's offer, and trade once")
+	v.editTrading(onlyInPacks(cat))
+	ana.showView("tap")
+	ana.tapOn(".meeting .open-pack")
+	ben.wantTexts(".sheet .terms bdi", "Fox", "Cat")
+	ana.tapOn(".reveal .done")
+	ana.until(usable(".meeting .send", "true"))
+	updates = ana.holdAll("WatchUpdates")
+	ben.tapOn(".sheet .send")
+	ben.until(usable(".sheet .withdraw", "true"))
+	response := ana.holdNext("MakeOffer")
+	ana.tapOn(".meeting .send")
+	response.Await()
+	updates.Release()
+	ana.until(usable(".meeting .withdraw", "true"))
+	response.Release()
+	ben.until(usable(".sheet .trade-done", `!document.querySelector(".sheet :is(.accept, .withdraw)")`))
+	ben.tapOn(".sheet .close")
+	ben.showView("trade")
+	ben.ownsCopies(fox, 2)
+	ben.ownsCopies(cat, 1)
 }

@@ -48,6 +48,9 @@ type GatewayFlags struct {
 	Witness witness.List `help:"Have checkpoints cosigned by this independent witness. Give the witness's URL and its verifier key. Repeat the flag, or separate several witnesses with commas. This changes the first line of checkpoints, so auditors need a version of Pinfold that supports witnesses. See docs/guides/witnesses.md." placeholder:"URL=KEY"`
 
 	MailFlags
+
+	// Now lets tests replace the system clock.
+	Now func() fact.UnixMilli `kong:"-"`
 }
 
 // FactCount is a positive number of facts.
@@ -201,6 +204,6 @@ func (f GatewayFlags) config(base serve.Config, store StoreFlags, secrets string
 		Sessions:  gateway.Sessions{Secrets: secrets, Withdrawals: filepath.Join(store.Data, "withdrawals"), GuestPins: int(f.GuestPins)},
 		Notary:    gateway.Notary{Tree: store.view("tree"), Keys: store.keys(), Every: fact.Seq(f.CheckpointEvery)},
 		Witnesses: f.Witness, Mail: f.mailSettings(base.Logger),
-		LowSpace: store.lowSpace, Audit: store.audit,
+		LowSpace: store.lowSpace, Audit: store.audit, Now: f.Now,
 	}, nil
 }
