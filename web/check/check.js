@@ -13,6 +13,8 @@ import { settle } from "../lib/offline.js";
 import { cosigners, distinct, readWitnesses } from "../lib/witness.js";
 import { locale } from "../lib/words.js";
 import words from "../words/check.js";
+import { copyHeader, copyLimits } from "./copy.js";
+import { afterRestore, askGateway } from "./gateway.js";
 
 /** @typedef {import("../lib/certificate.js").Certificate} Certificate */
 /** @typedef {import("../lib/certificate.js").Proven} Proven */
@@ -59,6 +61,7 @@ function medalOf(medal, earned) {
 
 /** The award's picture and name, and the event. @param {Certificate} c @param {Proven} [proven] undefined = only claimed, so a medal is grey */
 function awardOf(c, proven) {
+	if (c.copy) return proven?.copy ? copyHeader(proven.copy, eventOf(c), when(proven.stored)) : [];
 	const shown = c.medal ? medalOf(c.medal, Boolean(proven))
 		: picture("pinfold-background", { sport: c.background, name: collectibleIn(c, proven)?.en ?? "", ...!proven && { locked: "" } });
 	shown.ariaHidden = "true";
@@ -78,17 +81,18 @@ function ruleOf(c, rules) {
 
 /** @param {Certificate} c @param {Proven} proven */
 function detailsOf(c, { friendships, rules, size, stored }) {
-	const proven = c.short ? [words.says] : [
+	const proven = c.short ? [c.copy ? words.copy.says : words.says] : [
 		words.inLog, words.says, words.tapped({ n: 2 * friendships.length }), words.paired,
 		words.rules({ name: rules.name, rule: ruleOf(c, rules) }),
 	];
+	const open = c.copy ? [words.not[0], words.copy.limits] : [...c.short ? [words.notShort] : words.notFull, ...words.not];
 	const about = [
-		[words.wearer, c.wearer], [words.games, rules?.name ?? c.games], [words.given, when(stored)],
+		[words.wearer, c.wearer], [words.games, rules?.name ?? c.games], c.copy ? [words.copy.id, c.copy] : [words.given, when(stored)],
 		[words.place, words.placeOf({ seq: c.award, size })],
 	];
 	const lists = element("div",
 		element("section", element("h3", words.proven), list("ul", proven, "proven")),
-		element("section", element("h3", words.open), list("ul", [...c.short ? [words.notShort] : words.notFull, ...words.not], "open")));
+		element("section", element("h3", words.open), list("ul", open, "open")));
 	lists.className = "lists";
 	const met = friendships.map(f => `${f.other}: ${when(f.formed)}, ${words.links[f.link]}`);
 	return [
@@ -106,14 +110,6 @@ function show(kind, title, lines = [], award = [], details = []) {
 	find("#verdict").className = kind;
 	find("#verdict header").replaceChildren(...award, element("h2", title), ...lines.map(line => element("p", line)));
 	find("#details").replaceWith(make("details", { id: "details", hidden: !details.length }, element("summary", words.details), ...details));
-}
-
-/** Calls this gateway with an empty request. @param {string} method */
-async function askGateway(method) {
-	const answer = await fetch(`/pinfold.gateway.v1.${method}`, {
-		method: "POST", headers: { "Content-Type": "application/json" }, body: "{}", signal: AbortSignal.timeout(10_000),
-	});
-	return answer.json();
 }
 
 /** Stores the name of this gateway's event. Without it, the page shows the event's id. */
@@ -178,7 +174,7 @@ async function verdictOn(file, brought, { witnesses, trusted, quorum }) {
 	let certificate;
 	try {
 		certificate = read(file);
-		if (!certificate.medal) await loadBrand();
+		if (certificate.background) await loadBrand();
 		const keys = brought.size ? brought : await statedKeys().catch(() => undefined);
 		if (!keys?.size) return ["", words.unchecked, [words.unreachable], awardOf(certificate)];
 		const proven = await check(certificate, keys);
@@ -186,10 +182,13 @@ async function verdictOn(file, brought, { witnesses, trusted, quorum }) {
 		if (names.length < quorum) {
 			return ["broken", words.unwitnessed, [words.unwitnessedMeans({ n: names.length, of: trusted, quorum })], awardOf(certificate)];
 		}
+		const restore = proven.copy && await afterRestore(certificate);
+		if (restore === "lost") return ["broken", words.copy.lost, [words.copy.lostMeans]];
 		const [origin] = certificate.checkpoint.split("\n", 1);
 		const witnessed = quorum ? [words.witnessed({ n: names.length, of: trusted, names: names.join(", "), size: proven.size, origin })] : [];
 		const award = awardOf(certificate, proven), details = [...detailsOf(certificate, proven), ...await linkTo(file)];
-		const limits = [...witnessed, ...proven.qrTaps ? [words.qr({ n: proven.qrTaps })] : [], words.limits];
+		const caveats = proven.copy ? copyLimits(proven.copy, restore) : [words.limits];
+		const limits = [...witnessed, ...proven.qrTaps ? [words.qr({ n: proven.qrTaps })] : [], ...caveats];
 		return brought.size ? ["holds", words.holds, [words.holdsMeans, ...limits], award, details]
 			: ["word", words.word, [words.wordMeans({ site: location.host }), ...limits], award, details];
 	} catch (error) {

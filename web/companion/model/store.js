@@ -35,6 +35,7 @@ import { serialize } from "./serialize.js";
  * @property {{ certificate: string }} MEDAL_BRONZE the medal's short certificate
  * @property {{ certificate: string }} MEDAL_SILVER
  * @property {{ certificate: string }} MEDAL_GOLD
+ * @property {{ files: Record<string, string> }} certificates of the wearer's rare pins, in base64
  */
 
 /**
@@ -50,6 +51,7 @@ const keys = {
 	announcements: ["announcements"], readAnnouncements: ["read announcements"],
 	editions: ["editions"], holdings: ["holdings"], opening: ["opening pack"], seenTrades: ["seen trades"],
 	celebratedSeries: ["celebrated series"], tried: ["tried trades"],
+	certificates: ["GetCertificate", "copies"],
 	MEDAL_BRONZE: ["GetCertificate", "MEDAL_BRONZE"], MEDAL_SILVER: ["GetCertificate", "MEDAL_SILVER"], MEDAL_GOLD: ["GetCertificate", "MEDAL_GOLD"],
 };
 const names = /** @type {(keyof Parts)[]} */ (Object.keys(keys));

@@ -6,6 +6,7 @@ import { carry } from "../../lib/courier.js";
 import { SoftwarePin } from "../../lib/pin.js";
 import { setPublicURL } from "../../lib/site.js";
 import { Actions } from "./actions.js";
+import { Certificates } from "./certificates.js";
 import { Complaints } from "./complaints.js";
 import { syncNaming } from "./naming.js";
 import { Outbox, setNote } from "./outbox.js";
@@ -53,6 +54,7 @@ export class Visit {
 		this.actions = new Actions(app, pin, this.store);
 		this.complaints = new Complaints(app, pin, this.store, this.signal);
 		this.trading = new Trading(app, this.store);
+		this.certificates = new Certificates(app, this.store);
 		this.signs = new Signs(this);
 		/** Absent if the wearer has no phone pin in this browser. */
 		this.taps = phone && new Taps(phoneApp, phone, this.store, this.outbox);
@@ -115,6 +117,7 @@ export class Visit {
 		this.outbox.flush();
 		this.complaints.run();
 		this.trading.run(signal);
+		this.certificates.run(signal);
 		this.taps?.scans.run(signal);
 		const saved = new SavedScans(this, signal);
 		if (this.taps) syncNaming(this, this.taps);

@@ -3,7 +3,7 @@
 import { brand, collectibleName } from "../../lib/brand.js";
 import { fromBase64, toText } from "../../lib/bytes.js";
 import "../../lib/face.js";
-import { fitsMessage, pack } from "../../lib/link.js";
+import { pack } from "../../lib/link.js";
 import { MEDALS } from "../../lib/scene.js";
 import { publicURL } from "../../lib/site.js";
 import { Action, button } from "../../lib/ui/action.js";
@@ -15,6 +15,7 @@ import { copyButton } from "../../lib/ui/share.js";
 import words from "../../words/awards.js";
 import { bar } from "./bar.js";
 import { download, downloadHelp } from "./download.js";
+import { drawProof } from "./proof.js";
 import { recapLink } from "./schedule.js";
 import { actionButton, failure } from "./screen.js";
 import { ribbonOf, wear, wearStatus, wornDesign } from "./wearing.js";
@@ -23,7 +24,7 @@ import { ribbonOf, wear, wearStatus, wornDesign } from "./wearing.js";
  * @import { GetAwardsResponse } from "../../lib/messages.js"
  * @import { Medal } from "../model/actions.js"
  * @import { Visit } from "../model/visit.js"
- * @typedef {{ title: string, url: string }} Link
+ * @import { Link } from "./proof.js"
  */
 
 export const allMedals = /** @type {Medal[]} */ (MEDALS.slice(1));
@@ -76,13 +77,6 @@ async function downloadProof({ actions }, medal) {
 	download("certificate", { name: `medal-${ribbonOf(medal)}.json`, type: "application/json", content: toText(file) });
 	return linkTo(medal, file);
 }
-
-/** A link that is too long for a message cannot be shared, but its file can. @param {Link} link */
-const drawProof = link => [
-	h("a", { href: link.url, target: "_blank" }, words.check),
-	" ",
-	fitsMessage(link.url) && copyButton({ label: words.shareThis, text: link.url, share: link }),
-];
 
 /** @param {Visit} visit @param {GetAwardsResponse} awards @param {Medal} medal */
 function drawProgress({ finished }, { thresholds, friends }, medal) {

@@ -9,6 +9,7 @@ import { closingDay } from "../model/calendar.js";
 import { albumPages, bestSwap, isComplete, isOwned } from "../model/editions.js";
 import { bar } from "./bar.js";
 import { openSheet } from "./sheet.js";
+import { certificateButtons } from "./trade-certificate.js";
 import { doneCard, freeFriends, holderCard, offerCard, otherParty, suggestionCard, tradeCards } from "./trade-offers.js";
 import { chip, daysText, friendOf, numberText, pageName, pinName, pinPicture } from "./trade-pin.js";
 import { canTrade, poolText, scarcity, sourceText } from "./trade-supply.js";
@@ -79,6 +80,7 @@ const openPin = (visit, id) => openSheet(visit, () => {
 			drawPortrait(visit, entry),
 			h("p", { className: "status" }, advice(visit, entry)),
 			tradeCards({ visit, cards: visit.finished ? [] : cardsAbout(visit, entry) }),
+			certificateButtons({ visit, entry }),
 		],
 	};
 });
