@@ -1376,6 +1376,7 @@ export interface GetTimelineResponse {
 
 export interface GetTradingRequest {
 	attendees: number;
+	draw: Draw;
 }
 
 export interface Guest {

@@ -28,3 +28,6 @@ func (s *Source) editionPictures() map[uint32][]byte {
 	}
 	return pictures
 }
+
+// Edition returns the id of the edition whose picture the item is, or 0.
+func (i Item) Edition() uint32 { return i.role().edition() }

@@ -25,7 +25,8 @@ const (
 type Draw int32
 
 const (
-	// By weight, unless the event is paced and the request adds or changes no weight.
+	// By weight, unless the event is paced and the request adds or changes no weight and keeps a common pin in each
+	// series.
 	Draw_DRAW_UNSPECIFIED Draw = 0
 	// By weight, like all other pins.
 	Draw_DRAW_WEIGHTED Draw = 1
@@ -728,6 +729,7 @@ func (b0 CorrectNameResponse_builder) Build() *CorrectNameResponse {
 type GetTradingRequest struct {
 	state                protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Attendees uint32                 `protobuf:"varint,1,opt,name=attendees,proto3"`
+	xxx_hidden_Draw      Draw                   `protobuf:"varint,2,opt,name=draw,proto3,enum=pinfold.gateway.v1.Draw"`
 	unknownFields        protoimpl.UnknownFields
 	sizeCache            protoimpl.SizeCache
 }
@@ -764,8 +766,19 @@ func (x *GetTradingRequest) GetAttendees() uint32 {
 	return 0
 }
 
+func (x *GetTradingRequest) GetDraw() Draw {
+	if x != nil {
+		return x.xxx_hidden_Draw
+	}
+	return Draw_DRAW_UNSPECIFIED
+}
+
 func (x *GetTradingRequest) SetAttendees(v uint32) {
 	x.xxx_hidden_Attendees = v
+}
+
+func (x *GetTradingRequest) SetDraw(v Draw) {
+	x.xxx_hidden_Draw = v
 }
 
 type GetTradingRequest_builder struct {
@@ -774,6 +787,9 @@ type GetTradingRequest_builder struct {
 	// If this is not 0 and no copy exists yet, return the default series for so many attendees and the current dates,
 	// instead of the saved ones.
 	Attendees uint32
+	// The draw that those series are for. The default is the event's own. With `DRAW_PACED`, the guest list counts if it
+	// is larger, and only a limited copy prevents the preview.
+	Draw Draw
 }
 
 func (b0 GetTradingRequest_builder) Build() *GetTradingRequest {
@@ -781,6 +797,7 @@ func (b0 GetTradingRequest_builder) Build() *GetTradingRequest {
 	b, x := &b0, m0
 	_, _ = b, x
 	x.xxx_hidden_Attendees = b.Attendees
+	x.xxx_hidden_Draw = b.Draw
 	return m0
 }
 
@@ -948,7 +965,7 @@ type TradingSetup_builder struct {
 	Editions *Editions
 	// The sign of each place.
 	Signs []*Sign
-	// The expected number of attendees that was saved, or 0.
+	// The expected number of attendees that was saved or given with `--trading`, or 0.
 	Attendees uint32
 	// The number of people on the guest list. Under pacing, default limits follow the larger of the two numbers.
 	Guests uint32
@@ -1196,7 +1213,9 @@ type SaveTradingRequest_builder struct {
 	// The places that get a new code. Their printed signs stop working.
 	ReplaceCodes []uint32
 	// How packs draw limited pins. If this is set, a new twin of a limited edition fails with `MALFORMED` and the metadata
-	// `field` (`twin`), `edition` and `other`.
+	// `field` (`twin`), `edition` and `other`. Also, an omitted series pin that has copies gets the weight 0.
+	// `DRAW_PACED` fills in pack numbers that are 0, and the default series if the first save has none. It fails with the
+	// `field` `common` and the metadata `series` if a series has only limited pins in packs.
 	Draw Draw
 }
 
@@ -1246,9 +1265,10 @@ const file_pinfold_gateway_v1_organiser_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x10\n" +
 	"\x03was\x18\x03 \x01(\tR\x03was\"\x15\n" +
-	"\x13CorrectNameResponse\"1\n" +
+	"\x13CorrectNameResponse\"_\n" +
 	"\x11GetTradingRequest\x12\x1c\n" +
-	"\tattendees\x18\x01 \x01(\rR\tattendees\"\xc4\x02\n" +
+	"\tattendees\x18\x01 \x01(\rR\tattendees\x12,\n" +
+	"\x04draw\x18\x02 \x01(\x0e2\x18.pinfold.gateway.v1.DrawR\x04draw\"\xc4\x02\n" +
 	"\fTradingSetup\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\tR\aversion\x12\x18\n" +
 	"\aadopted\x18\x02 \x01(\bR\aadopted\x128\n" +
@@ -1324,33 +1344,34 @@ var file_pinfold_gateway_v1_organiser_proto_goTypes = []any{
 var file_pinfold_gateway_v1_organiser_proto_depIdxs = []int32{
 	12, // 0: pinfold.gateway.v1.MailAnnouncementRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
 	12, // 1: pinfold.gateway.v1.DeleteGuestsRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
-	13, // 2: pinfold.gateway.v1.TradingSetup.editions:type_name -> pinfold.gateway.v1.Editions
-	10, // 3: pinfold.gateway.v1.TradingSetup.signs:type_name -> pinfold.gateway.v1.Sign
-	13, // 4: pinfold.gateway.v1.SaveTradingRequest.editions:type_name -> pinfold.gateway.v1.Editions
-	0,  // 5: pinfold.gateway.v1.SaveTradingRequest.draw:type_name -> pinfold.gateway.v1.Draw
-	14, // 6: pinfold.gateway.v1.OrganiserService.ListAnnouncements:input_type -> pinfold.gateway.v1.ListAnnouncementsRequest
-	15, // 7: pinfold.gateway.v1.OrganiserService.PostAnnouncement:input_type -> pinfold.gateway.v1.PostAnnouncementRequest
-	16, // 8: pinfold.gateway.v1.OrganiserService.WithdrawAnnouncement:input_type -> pinfold.gateway.v1.WithdrawAnnouncementRequest
-	1,  // 9: pinfold.gateway.v1.OrganiserService.MailAnnouncement:input_type -> pinfold.gateway.v1.MailAnnouncementRequest
-	2,  // 10: pinfold.gateway.v1.OrganiserService.UndoImport:input_type -> pinfold.gateway.v1.UndoImportRequest
-	4,  // 11: pinfold.gateway.v1.OrganiserService.DeleteGuests:input_type -> pinfold.gateway.v1.DeleteGuestsRequest
-	6,  // 12: pinfold.gateway.v1.OrganiserService.CorrectName:input_type -> pinfold.gateway.v1.CorrectNameRequest
-	8,  // 13: pinfold.gateway.v1.OrganiserService.GetTrading:input_type -> pinfold.gateway.v1.GetTradingRequest
-	11, // 14: pinfold.gateway.v1.OrganiserService.SaveTrading:input_type -> pinfold.gateway.v1.SaveTradingRequest
-	17, // 15: pinfold.gateway.v1.OrganiserService.ListAnnouncements:output_type -> pinfold.gateway.v1.ListAnnouncementsResponse
-	18, // 16: pinfold.gateway.v1.OrganiserService.PostAnnouncement:output_type -> pinfold.gateway.v1.PostAnnouncementResponse
-	19, // 17: pinfold.gateway.v1.OrganiserService.WithdrawAnnouncement:output_type -> pinfold.gateway.v1.WithdrawAnnouncementResponse
-	20, // 18: pinfold.gateway.v1.OrganiserService.MailAnnouncement:output_type -> pinfold.gateway.v1.MailingPlan
-	3,  // 19: pinfold.gateway.v1.OrganiserService.UndoImport:output_type -> pinfold.gateway.v1.UndoImportResponse
-	5,  // 20: pinfold.gateway.v1.OrganiserService.DeleteGuests:output_type -> pinfold.gateway.v1.DeleteGuestsResponse
-	7,  // 21: pinfold.gateway.v1.OrganiserService.CorrectName:output_type -> pinfold.gateway.v1.CorrectNameResponse
-	9,  // 22: pinfold.gateway.v1.OrganiserService.GetTrading:output_type -> pinfold.gateway.v1.TradingSetup
-	9,  // 23: pinfold.gateway.v1.OrganiserService.SaveTrading:output_type -> pinfold.gateway.v1.TradingSetup
-	15, // [15:24] is the sub-list for method output_type
-	6,  // [6:15] is the sub-list for method input_type
-	6,  // [6:6] is the sub-list for extension type_name
-	6,  // [6:6] is the sub-list for extension extendee
-	0,  // [0:6] is the sub-list for field type_name
+	0,  // 2: pinfold.gateway.v1.GetTradingRequest.draw:type_name -> pinfold.gateway.v1.Draw
+	13, // 3: pinfold.gateway.v1.TradingSetup.editions:type_name -> pinfold.gateway.v1.Editions
+	10, // 4: pinfold.gateway.v1.TradingSetup.signs:type_name -> pinfold.gateway.v1.Sign
+	13, // 5: pinfold.gateway.v1.SaveTradingRequest.editions:type_name -> pinfold.gateway.v1.Editions
+	0,  // 6: pinfold.gateway.v1.SaveTradingRequest.draw:type_name -> pinfold.gateway.v1.Draw
+	14, // 7: pinfold.gateway.v1.OrganiserService.ListAnnouncements:input_type -> pinfold.gateway.v1.ListAnnouncementsRequest
+	15, // 8: pinfold.gateway.v1.OrganiserService.PostAnnouncement:input_type -> pinfold.gateway.v1.PostAnnouncementRequest
+	16, // 9: pinfold.gateway.v1.OrganiserService.WithdrawAnnouncement:input_type -> pinfold.gateway.v1.WithdrawAnnouncementRequest
+	1,  // 10: pinfold.gateway.v1.OrganiserService.MailAnnouncement:input_type -> pinfold.gateway.v1.MailAnnouncementRequest
+	2,  // 11: pinfold.gateway.v1.OrganiserService.UndoImport:input_type -> pinfold.gateway.v1.UndoImportRequest
+	4,  // 12: pinfold.gateway.v1.OrganiserService.DeleteGuests:input_type -> pinfold.gateway.v1.DeleteGuestsRequest
+	6,  // 13: pinfold.gateway.v1.OrganiserService.CorrectName:input_type -> pinfold.gateway.v1.CorrectNameRequest
+	8,  // 14: pinfold.gateway.v1.OrganiserService.GetTrading:input_type -> pinfold.gateway.v1.GetTradingRequest
+	11, // 15: pinfold.gateway.v1.OrganiserService.SaveTrading:input_type -> pinfold.gateway.v1.SaveTradingRequest
+	17, // 16: pinfold.gateway.v1.OrganiserService.ListAnnouncements:output_type -> pinfold.gateway.v1.ListAnnouncementsResponse
+	18, // 17: pinfold.gateway.v1.OrganiserService.PostAnnouncement:output_type -> pinfold.gateway.v1.PostAnnouncementResponse
+	19, // 18: pinfold.gateway.v1.OrganiserService.WithdrawAnnouncement:output_type -> pinfold.gateway.v1.WithdrawAnnouncementResponse
+	20, // 19: pinfold.gateway.v1.OrganiserService.MailAnnouncement:output_type -> pinfold.gateway.v1.MailingPlan
+	3,  // 20: pinfold.gateway.v1.OrganiserService.UndoImport:output_type -> pinfold.gateway.v1.UndoImportResponse
+	5,  // 21: pinfold.gateway.v1.OrganiserService.DeleteGuests:output_type -> pinfold.gateway.v1.DeleteGuestsResponse
+	7,  // 22: pinfold.gateway.v1.OrganiserService.CorrectName:output_type -> pinfold.gateway.v1.CorrectNameResponse
+	9,  // 23: pinfold.gateway.v1.OrganiserService.GetTrading:output_type -> pinfold.gateway.v1.TradingSetup
+	9,  // 24: pinfold.gateway.v1.OrganiserService.SaveTrading:output_type -> pinfold.gateway.v1.TradingSetup
+	16, // [16:25] is the sub-list for method output_type
+	7,  // [7:16] is the sub-list for method input_type
+	7,  // [7:7] is the sub-list for extension type_name
+	7,  // [7:7] is the sub-list for extension extendee
+	0,  // [0:7] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_organiser_proto_init() }

@@ -24,15 +24,17 @@ const (
 
 // TradingLabels is the value of the setting `trading`. It holds what the log leaves out of the editions.
 type TradingLabels struct {
-	state                  protoimpl.MessageState   `protogen:"opaque.v1"`
-	xxx_hidden_Series      map[uint32]string        `protobuf:"bytes,1,rep,name=series,proto3" protobuf_key:"varint,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	xxx_hidden_Editions    map[uint32]*EditionLabel `protobuf:"bytes,2,rep,name=editions,proto3" protobuf_key:"varint,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	xxx_hidden_LastSeries  uint32                   `protobuf:"varint,3,opt,name=last_series,json=lastSeries,proto3"`
-	xxx_hidden_LastEdition uint32                   `protobuf:"varint,4,opt,name=last_edition,json=lastEdition,proto3"`
-	xxx_hidden_Request     []byte                   `protobuf:"bytes,5,opt,name=request,proto3"`
-	xxx_hidden_Rules       *v1.EditionsAdopted      `protobuf:"bytes,6,opt,name=rules,proto3"`
-	unknownFields          protoimpl.UnknownFields
-	sizeCache              protoimpl.SizeCache
+	state                       protoimpl.MessageState   `protogen:"opaque.v1"`
+	xxx_hidden_Series           map[uint32]string        `protobuf:"bytes,1,rep,name=series,proto3" protobuf_key:"varint,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	xxx_hidden_Editions         map[uint32]*EditionLabel `protobuf:"bytes,2,rep,name=editions,proto3" protobuf_key:"varint,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	xxx_hidden_LastSeries       uint32                   `protobuf:"varint,3,opt,name=last_series,json=lastSeries,proto3"`
+	xxx_hidden_LastEdition      uint32                   `protobuf:"varint,4,opt,name=last_edition,json=lastEdition,proto3"`
+	xxx_hidden_Request          []byte                   `protobuf:"bytes,5,opt,name=request,proto3"`
+	xxx_hidden_Rules            *v1.EditionsAdopted      `protobuf:"bytes,6,opt,name=rules,proto3"`
+	xxx_hidden_Attendees        uint32                   `protobuf:"varint,7,opt,name=attendees,proto3"`
+	xxx_hidden_TypedPacksPerDay bool                     `protobuf:"varint,8,opt,name=typed_packs_per_day,json=typedPacksPerDay,proto3"`
+	unknownFields               protoimpl.UnknownFields
+	sizeCache                   protoimpl.SizeCache
 }
 
 func (x *TradingLabels) Reset() {
@@ -102,6 +104,20 @@ func (x *TradingLabels) GetRules() *v1.EditionsAdopted {
 	return nil
 }
 
+func (x *TradingLabels) GetAttendees() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Attendees
+	}
+	return 0
+}
+
+func (x *TradingLabels) GetTypedPacksPerDay() bool {
+	if x != nil {
+		return x.xxx_hidden_TypedPacksPerDay
+	}
+	return false
+}
+
 func (x *TradingLabels) SetSeries(v map[uint32]string) {
 	x.xxx_hidden_Series = v
 }
@@ -127,6 +143,14 @@ func (x *TradingLabels) SetRequest(v []byte) {
 
 func (x *TradingLabels) SetRules(v *v1.EditionsAdopted) {
 	x.xxx_hidden_Rules = v
+}
+
+func (x *TradingLabels) SetAttendees(v uint32) {
+	x.xxx_hidden_Attendees = v
+}
+
+func (x *TradingLabels) SetTypedPacksPerDay(v bool) {
+	x.xxx_hidden_TypedPacksPerDay = v
 }
 
 func (x *TradingLabels) HasRules() bool {
@@ -155,6 +179,10 @@ type TradingLabels_builder struct {
 	Request []byte
 	// The rules of that request, which a retry submits again. The log has the rules in force.
 	Rules *v1.EditionsAdopted
+	// The expected number of attendees, or 0.
+	Attendees uint32
+	// Whether an organiser chose the packs per day, so that they do not follow the event's dates.
+	TypedPacksPerDay bool
 }
 
 func (b0 TradingLabels_builder) Build() *TradingLabels {
@@ -167,17 +195,20 @@ func (b0 TradingLabels_builder) Build() *TradingLabels {
 	x.xxx_hidden_LastEdition = b.LastEdition
 	x.xxx_hidden_Request = b.Request
 	x.xxx_hidden_Rules = b.Rules
+	x.xxx_hidden_Attendees = b.Attendees
+	x.xxx_hidden_TypedPacksPerDay = b.TypedPacksPerDay
 	return m0
 }
 
 // EditionLabel describes one edition.
 type EditionLabel struct {
-	state             protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Name   string                 `protobuf:"bytes,1,opt,name=name,proto3"`
-	xxx_hidden_Design *v11.Design            `protobuf:"bytes,2,opt,name=design,proto3"`
-	xxx_hidden_Code   string                 `protobuf:"bytes,3,opt,name=code,proto3"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	state                 protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Name       string                 `protobuf:"bytes,1,opt,name=name,proto3"`
+	xxx_hidden_Design     *v11.Design            `protobuf:"bytes,2,opt,name=design,proto3"`
+	xxx_hidden_Code       string                 `protobuf:"bytes,3,opt,name=code,proto3"`
+	xxx_hidden_TypedLimit bool                   `protobuf:"varint,4,opt,name=typed_limit,json=typedLimit,proto3"`
+	unknownFields         protoimpl.UnknownFields
+	sizeCache             protoimpl.SizeCache
 }
 
 func (x *EditionLabel) Reset() {
@@ -226,6 +257,13 @@ func (x *EditionLabel) GetCode() string {
 	return ""
 }
 
+func (x *EditionLabel) GetTypedLimit() bool {
+	if x != nil {
+		return x.xxx_hidden_TypedLimit
+	}
+	return false
+}
+
 func (x *EditionLabel) SetName(v string) {
 	x.xxx_hidden_Name = v
 }
@@ -236,6 +274,10 @@ func (x *EditionLabel) SetDesign(v *v11.Design) {
 
 func (x *EditionLabel) SetCode(v string) {
 	x.xxx_hidden_Code = v
+}
+
+func (x *EditionLabel) SetTypedLimit(v bool) {
+	x.xxx_hidden_TypedLimit = v
 }
 
 func (x *EditionLabel) HasDesign() bool {
@@ -258,6 +300,8 @@ type EditionLabel_builder struct {
 	Design *v11.Design
 	// The code on a place's sign.
 	Code string
+	// Whether an organiser chose the limit, so that it does not follow the number of attendees.
+	TypedLimit bool
 }
 
 func (b0 EditionLabel_builder) Build() *EditionLabel {
@@ -267,6 +311,7 @@ func (b0 EditionLabel_builder) Build() *EditionLabel {
 	x.xxx_hidden_Name = b.Name
 	x.xxx_hidden_Design = b.Design
 	x.xxx_hidden_Code = b.Code
+	x.xxx_hidden_TypedLimit = b.TypedLimit
 	return m0
 }
 
@@ -274,7 +319,7 @@ var File_pinfold_vault_v1_trading_proto protoreflect.FileDescriptor
 
 const file_pinfold_vault_v1_trading_proto_rawDesc = "" +
 	"\n" +
-	"\x1epinfold/vault/v1/trading.proto\x12\x10pinfold.vault.v1\x1a\x1cpinfold/card/v1/design.proto\x1a\x1cpinfold/log/v1/trading.proto\"\xcc\x03\n" +
+	"\x1epinfold/vault/v1/trading.proto\x12\x10pinfold.vault.v1\x1a\x1cpinfold/card/v1/design.proto\x1a\x1cpinfold/log/v1/trading.proto\"\x99\x04\n" +
 	"\rTradingLabels\x12C\n" +
 	"\x06series\x18\x01 \x03(\v2+.pinfold.vault.v1.TradingLabels.SeriesEntryR\x06series\x12I\n" +
 	"\beditions\x18\x02 \x03(\v2-.pinfold.vault.v1.TradingLabels.EditionsEntryR\beditions\x12\x1f\n" +
@@ -282,17 +327,21 @@ const file_pinfold_vault_v1_trading_proto_rawDesc = "" +
 	"lastSeries\x12!\n" +
 	"\flast_edition\x18\x04 \x01(\rR\vlastEdition\x12\x18\n" +
 	"\arequest\x18\x05 \x01(\fR\arequest\x125\n" +
-	"\x05rules\x18\x06 \x01(\v2\x1f.pinfold.log.v1.EditionsAdoptedR\x05rules\x1a9\n" +
+	"\x05rules\x18\x06 \x01(\v2\x1f.pinfold.log.v1.EditionsAdoptedR\x05rules\x12\x1c\n" +
+	"\tattendees\x18\a \x01(\rR\tattendees\x12-\n" +
+	"\x13typed_packs_per_day\x18\b \x01(\bR\x10typedPacksPerDay\x1a9\n" +
 	"\vSeriesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\rR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\x1a[\n" +
 	"\rEditionsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\rR\x03key\x124\n" +
-	"\x05value\x18\x02 \x01(\v2\x1e.pinfold.vault.v1.EditionLabelR\x05value:\x028\x01\"g\n" +
+	"\x05value\x18\x02 \x01(\v2\x1e.pinfold.vault.v1.EditionLabelR\x05value:\x028\x01\"\x88\x01\n" +
 	"\fEditionLabel\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12/\n" +
 	"\x06design\x18\x02 \x01(\v2\x17.pinfold.card.v1.DesignR\x06design\x12\x12\n" +
-	"\x04code\x18\x03 \x01(\tR\x04codeB(Z&pinfold/proto/pinfold/vault/v1;vaultv1b\x06proto3"
+	"\x04code\x18\x03 \x01(\tR\x04code\x12\x1f\n" +
+	"\vtyped_limit\x18\x04 \x01(\bR\n" +
+	"typedLimitB(Z&pinfold/proto/pinfold/vault/v1;vaultv1b\x06proto3"
 
 var file_pinfold_vault_v1_trading_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
 var file_pinfold_vault_v1_trading_proto_goTypes = []any{

@@ -18,6 +18,7 @@ import (
 	"pinfold/internal/serve"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/services/gateway/internal/core/commit"
+	"pinfold/services/gateway/internal/core/editions"
 )
 
 // Options configures how a gateway starts.
@@ -221,9 +222,9 @@ func genesis(ctx context.Context, c Options, log eventlog.Log) error {
 	if c.Rules != nil {
 		inForce = *c.Rules
 	}
-	var editions []fact.Record
+	var trading []fact.Record
 	if c.Trading != 0 {
-		editions = []fact.Record{{Fact: fact.EditionsAdopted{Editions: rules.DefaultEditions(inForce, c.Trading)}}}
+		trading = []fact.Record{{Fact: fact.EditionsAdopted{Editions: editions.ForNewEvent(inForce, c.Trading)}}}
 	}
 	for failures := 0; ; failures++ {
 		head, err := log.Head(ctx)
@@ -234,7 +235,7 @@ func genesis(ctx context.Context, c Options, log eventlog.Log) error {
 			return fmt.Errorf("rules: %w", err)
 		}
 		_, err = commit.Append(ctx, log, eventlog.Batch{
-			Records: append([]fact.Record{{Fact: fact.RulesAdopted{Rules: inForce}}, {Fact: fact.TimePassed{Time: c.Now()}}}, editions...),
+			Records: append([]fact.Record{{Fact: fact.RulesAdopted{Rules: inForce}}, {Fact: fact.TimePassed{Time: c.Now()}}}, trading...),
 			Fences:  map[fact.Family]fact.Seq{fact.Roster: 0, fact.Clock: 0},
 		})
 		if err == nil {

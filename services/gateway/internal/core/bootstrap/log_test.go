@@ -18,6 +18,7 @@ import (
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/storage/natsd"
 	"pinfold/services/gateway"
+	"pinfold/services/gateway/internal/core/editions"
 	"pinfold/services/gateway/internal/gatewaytest"
 )
 
@@ -308,7 +309,7 @@ func TestGenesisTrading(t *testing.T) {
 		t.Fatalf("got %+v, want the rules, the time and the editions", list)
 	}
 	first := uint32(list[1].Fact.(fact.TimePassed).Time) - 1
-	if want := (fact.EditionsAdopted{Editions: rules.DefaultEditions(rules.Tokyo2020(), first)}); !reflect.DeepEqual(list[2].Fact, want) {
+	if want := (fact.EditionsAdopted{Editions: editions.ForNewEvent(rules.Tokyo2020(), first)}); !reflect.DeepEqual(list[2].Fact, want) {
 		t.Errorf("got %+v, want the editions for %d attendees", list[2].Fact, first)
 	}
 

@@ -28,27 +28,31 @@ func (c *Catalogue) HasCopies(g Group) bool {
 	return slices.ContainsFunc(c.List, func(e fact.Edition) bool { return GroupOf(e) == g && c.Issued[uint32(e.ID)] > 0 })
 }
 
-// FollowDates returns the editions for the event's new dates. Series and places without copies move with the first day. Until attendees
-// are collecting, series on the default schedule get the new default instead. pictures holds the uploaded ones, by edition.
-func (c *Catalogue) FollowDates(before Days, after fact.Rules, now fact.UnixMilli, pictures map[uint32][]byte) fact.Editions {
-	next, refitted := c.refit(before, EventDays(after), pictures)
-	if collecting := len(c.Issued) > 0 && after.Opens <= now; collecting || !refitted {
-		next, refitted = fact.Editions{Off: c.Off, Packs: c.Packs, List: slices.Clone(c.List)}, false
+// FollowDates returns the editions for the event's new dates. Series and places without copies move with the first day, and trial copies do
+// not count. Until attendees are collecting, series on the default schedule get the new default instead.
+func (c *Catalogue) FollowDates(before Days, ev Event) fact.Editions {
+	after := EventDays(ev.Rules)
+	old, wanted := before.defaultEditions(), after.defaultEditions()
+	if c.Pacing.On() {
+		old, wanted = rules.PacedEditions(c.Pacing).List, rules.PacedEditions(c.wantedPacing(ev)).List
 	}
-	by := before.ShiftTo(EventDays(after))
+	next, refitted := c.refit(old, wanted, ev.Pictures)
+	if c.underWay(ev) || !refitted {
+		next.List, refitted = slices.Clone(c.List), false
+	}
+	by, trials := before.ShiftTo(after), c.onlyTrials(ev)
 	for i, e := range next.List {
-		if (e.Series == 0 || !refitted) && !c.HasCopies(GroupOf(e)) {
+		if by != 0 && (e.Series == 0 || !refitted) && (trials || !c.HasCopies(GroupOf(e))) {
 			next.List[i].First, next.List[i].Last = shifted(e.First, by), shifted(e.Last, by)
 		}
 	}
-	return next
+	return c.complete(next.List, ev)
 }
 
 // refit replaces one default schedule with another, and adds or removes whole series. It returns false if the series have another
 // schedule, or if a copy or an organiser's work would be lost.
-func (c *Catalogue) refit(before, after Days, pictures map[uint32][]byte) (fact.Editions, bool) {
-	wanted := after.defaultEditions()
-	was, is := schedule(before.defaultEditions()), schedule(wanted)
+func (c *Catalogue) refit(old, wanted []fact.Edition, pictures map[uint32][]byte) (fact.Editions, bool) {
+	was, is := schedule(old), schedule(wanted)
 	if !maps.Equal(schedule(c.List), was) {
 		return fact.Editions{}, false
 	}
@@ -69,6 +73,9 @@ func (c *Catalogue) refit(before, after Days, pictures map[uint32][]byte) (fact.
 		}
 		next.List = append(next.List, e)
 	}
+	if c.Pacing.On() {
+		rareLimit = rules.DefaultLimit(c.Pacing.Attendees)
+	}
 	for _, e := range wanted {
 		if _, exists := was[e.Series]; !exists {
 			if e.Limit != 0 {
@@ -80,10 +87,10 @@ func (c *Catalogue) refit(before, after Days, pictures map[uint32][]byte) (fact.
 	return next, rules.CheckEditions(next) == nil
 }
 
-// customised reports whether an organiser has added, named or redesigned an edition, or named its series.
+// customised reports whether an organiser has added, named, limited or redesigned an edition, or named its series.
 func (c *Catalogue) customised(e fact.Edition) bool {
 	return e.ID >= enamel.FirstCustomEdition || c.Label(e.ID).GetName() != "" || c.Labels.GetSeries()[e.Series] != "" ||
-		c.Design(e.ID) != enamel.ForEdition(uint32(e.ID))
+		c.Design(e.ID) != c.defaultDesign(e.ID) || c.Label(e.ID).GetTypedLimit()
 }
 
 // schedule returns the first and last day of each series.

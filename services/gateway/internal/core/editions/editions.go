@@ -49,6 +49,7 @@ type Catalogue struct {
 	Adopted        fact.Seq // 0 if trading was never turned on
 	Labels         *vaultv1.TradingLabels
 	LabelsVersion  uint64
+	LabelsBy       string            // the operator who saved them
 	Issued, Visits map[uint32]uint32 // by edition
 
 	seq      fact.Seq // that the rules reflect
@@ -65,13 +66,18 @@ func (s *Source) Current(ctx context.Context) (*Catalogue, error) {
 
 // Read returns the catalogue with its counts at minSeq or later.
 func (s *Source) Read(ctx context.Context, minSeq fact.Seq) (*Catalogue, error) {
-	if err := s.Vault.Ready(); err != nil {
-		return nil, rpcerr.FromVault(err)
-	}
+	return s.read(ctx, minSeq, s.Vault.Ready)
+}
+
+// read calls awaitVault between reading the rules and the labels.
+func (s *Source) read(ctx context.Context, minSeq fact.Seq, awaitVault func() error) (*Catalogue, error) {
 	minSeq = max(minSeq, s.Hub.LastEditions())
 	r, err := s.Services.Ownership.GetEditions(ctx, rewardsv1.GetEditionsRequest_builder{MinSeq: uint64(minSeq)}.Build())
 	if err != nil && status.Code(err) != codes.Unimplemented { // a rewards service from before trading has no editions
 		return nil, err
+	}
+	if err := awaitVault(); err != nil {
+		return nil, rpcerr.FromVault(err)
 	}
 	c := &Catalogue{
 		Editions: eventlog.EditionsFromProto(r.GetEditions()), Adopted: fact.Seq(r.GetEditions().GetAfter()), Labels: &vaultv1.TradingLabels{},
@@ -81,23 +87,20 @@ func (s *Source) Read(ctx context.Context, minSeq fact.Seq) (*Catalogue, error) 
 	if err := cmp.Or(err, proto.Unmarshal(setting.Value, c.Labels)); err != nil {
 		return nil, fmt.Errorf("read the labels of the editions: %w", err)
 	}
-	c.LabelsVersion = setting.Version
+	c.LabelsVersion, c.LabelsBy = setting.Version, setting.By
 	if r != nil { // another replica may already be upgraded
 		s.latest.Store(c)
 	}
 	return c, nil
 }
 
-// Latest returns the catalogue with every change that any gateway has confirmed.
+// Latest returns the catalogue with every change that any gateway has confirmed. The labels are at least as new as the rules.
 func (s *Source) Latest(ctx context.Context) (*Catalogue, error) {
-	if err := s.Vault.CatchUp(ctx); err != nil {
-		return nil, rpcerr.FromVault(err)
-	}
 	head, err := s.Head(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return s.Read(ctx, head)
+	return s.read(ctx, head, func() error { return s.Vault.CatchUp(ctx) })
 }
 
 // Label returns an edition's label, or nil.
@@ -110,12 +113,20 @@ func (c *Catalogue) Design(id fact.EditionID) enamel.Design {
 	if label := c.Label(id); label.HasDesign() {
 		return profile.DesignFromProto(label.GetDesign())
 	}
-	return enamel.ForEdition(uint32(id))
+	return c.defaultDesign(id)
 }
 
 // Has reports whether the event has the edition.
 func (c *Catalogue) Has(id fact.EditionID) bool {
 	return slices.ContainsFunc(c.List, func(e fact.Edition) bool { return e.ID == id })
+}
+
+// Find returns an edition's rules, and whether the event has it.
+func (c *Catalogue) Find(id fact.EditionID) (fact.Edition, bool) {
+	if i := slices.IndexFunc(c.List, func(e fact.Edition) bool { return e.ID == id }); i >= 0 {
+		return c.List[i], true
+	}
+	return fact.Edition{}, false
 }
 
 // Describe returns the catalogue for the API, without the places' codes.

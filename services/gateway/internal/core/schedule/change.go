@@ -1,4 +1,5 @@
-// Package schedule moves scheduled announcements, series and places when the event's dates or time zone change.
+// Package schedule moves scheduled announcements, series and places when the event's dates or time zone change. It also keeps the
+// automatic values in the rules of trading up to date.
 package schedule
 
 import (

@@ -68,10 +68,15 @@ func (m *Mover) Apply(ctx context.Context, c Change, operator string, adopt func
 			return err
 		}
 	}
-	if err := adopt(); err != nil || c.Keep {
+	if err := adopt(); err != nil {
 		return err
 	}
-	if err := m.complete(ctx, move, c.After, record); err != nil {
+	if c.Keep {
+		err = m.changeEditions(ctx, operator, (*editions.Catalogue).KeepDays)
+	} else {
+		err = m.complete(ctx, move, c.After, record)
+	}
+	if err != nil {
 		m.Logger.Warn("announcements, series or places have not followed the new dates: check them on the board", "error", err, "retrying", record.Saved)
 	}
 	return nil
@@ -124,10 +129,15 @@ func (m *Mover) prepare(ctx context.Context, c Change, move *vaultv1.ScheduleMov
 
 var errStale = serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_STALE, "rules: someone else is changing the dates: review them and try again")
 
-// Run completes interrupted moves until the context ends.
+// Run completes interrupted moves, and keeps the rules of trading up to date, until the context ends.
 func (m *Mover) Run(ctx context.Context) error {
+	w := watcher{Mover: m}
 	for retry.Sleep(ctx, resumeInterval) {
-		job.Report(ctx, m.resume(ctx))
+		err := m.resume(ctx)
+		if err == nil {
+			err = w.poll(ctx)
+		}
+		job.Report(ctx, err)
 	}
 	return nil
 }
@@ -171,16 +181,25 @@ func (m *Mover) moveEditions(ctx context.Context, move *vaultv1.ScheduleMove, in
 	if before == editions.EventDays(inForce) {
 		return nil
 	}
+	return m.changeEditions(ctx, operator, func(c *editions.Catalogue, ev editions.Event) fact.Editions {
+		// A later adoption has completed or replaced the move, unless its pacing still has the old first day.
+		if uint64(c.Adopted) > move.GetHead() && (!c.Pacing.On() || c.Pacing.First != before.First) {
+			return c.Editions
+		}
+		return c.FollowDates(before, ev)
+	})
+}
+
+func (m *Mover) changeEditions(ctx context.Context, operator string, change func(*editions.Catalogue, editions.Event) fact.Editions) error {
 	ctx, cancel := context.WithTimeout(ctx, rewardsTimeout)
 	defer cancel()
-	c, err := m.Editions.Latest(ctx)
-	if err != nil || uint64(c.Adopted) > move.GetHead() {
-		return err
-	}
-	if next := c.FollowDates(before, inForce, m.Now(), m.Brand.Event().EditionPictures); !slices.Equal(next.List, c.List) {
-		_, _, err = m.Editions.Submit(ctx, fact.EditionsAdopted{Editions: next, After: c.Adopted, Order: fact.Order{Operator: operator}})
-	}
-	return err
+	return editions.RetryStale(func() error {
+		c, ev, err := m.Snapshot(ctx)
+		if err != nil {
+			return err
+		}
+		return m.Editions.Replace(ctx, c, change(c, ev), operator)
+	})
 }
 
 func (m *Mover) rulesInForce(ctx context.Context) (inForce fact.Rules, err error) {

@@ -48,14 +48,15 @@ func isDuring(r fact.Rules, t fact.UnixMilli) bool {
 func (m *Mover) reviewEditions(ctx context.Context, c Change) (items []*gatewayv1.ScheduledItem) {
 	ctx, cancel := context.WithTimeout(ctx, rewardsTimeout)
 	defer cancel()
-	catalogue, err := m.Editions.Latest(ctx)
+	catalogue, ev, err := m.Snapshot(ctx)
 	if err != nil {
 		return append(items, gatewayv1.ScheduledItem_builder{Kind: "trading", Moves: !c.Keep, Warning: "unavailable"}.Build())
 	}
 	oldDays, newDays := editions.EventDays(c.Before), editions.EventDays(c.After)
 	next := catalogue.Editions
 	if !c.Keep {
-		next = catalogue.FollowDates(oldDays, c.After, m.Now(), m.Brand.Event().EditionPictures)
+		ev.Rules, ev.Finished = c.After, ev.Finished && c.After.Closes == c.Before.Closes // a new closing may reopen the event
+		next = catalogue.FollowDates(oldDays, ev)
 	}
 	before, after := daysByGroup(catalogue.List), daysByGroup(next.List)
 	listed := map[editions.Group]bool{}

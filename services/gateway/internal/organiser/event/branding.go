@@ -106,6 +106,11 @@ func (h *Handler) save(ctx context.Context, item brand.Item, req *gatewayv1.Save
 		response.SetLosses(losses)
 		return response, err
 	}
+	if item.Edition() != 0 {
+		if err := h.checkEditionPicture(ctx, item.Edition(), c.Content); err != nil {
+			return nil, err
+		}
+	}
 	s := settingstore.Setting{
 		Name: core.BrandingPrefix + string(item), Version: req.GetVersion(), Saved: req.GetChange() != gatewayv1.BrandingChange_BRANDING_CHANGE_RESET,
 		Value: c.Content, By: gate.CallerOf(ctx).Operator.Name, At: h.Now(),
@@ -121,6 +126,9 @@ func (h *Handler) save(ctx context.Context, item brand.Item, req *gatewayv1.Save
 	}
 	if stored.Version != s.Version {
 		h.Logger.Info("an organiser changed the branding", "operator", s.By, "item", item, "reset", !s.Saved, "bytes", len(s.Value))
+	}
+	if item.Edition() != 0 {
+		h.recordEditionPicture(ctx, item.Edition())
 	}
 	response.SetVersion(stored.Version)
 	return response, nil

@@ -16,7 +16,6 @@ import (
 	"pinfold/internal/domain/rules"
 	"pinfold/internal/serve"
 	"pinfold/internal/social/card"
-	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault/codestore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
@@ -37,16 +36,24 @@ type draft struct {
 	rules  fact.Editions
 	labels vaultv1.TradingLabels_builder
 	err    error
+
+	inForce    *editions.Catalogue
+	shownLimit uint32                 // the default limit that the form showed
+	fixed      bool                   // a limited copy exists
+	hashed     bool                   // the log will record the editions' appearance
+	designs    map[enamel.Design]bool // in use
 }
 
-func newDraft(c *editions.Catalogue, req *gatewayv1.SaveTradingRequest) (*draft, error) {
-	form := req.GetEditions()
+func newDraft(c *editions.Catalogue, ev editions.Event, req *gatewayv1.SaveTradingRequest, shownLimit uint32) (*draft, error) {
+	form, paced := req.GetEditions(), isPaced(c, req)
 	d := &draft{
 		rules: fact.Editions{Off: !form.GetOn(), Packs: fact.Packs{Size: form.GetPackSize(), Waiting: form.GetWaitingPacks(), PerDay: form.GetPacksPerDay()}},
 		labels: vaultv1.TradingLabels_builder{
 			Series: map[uint32]string{}, Editions: map[uint32]*vaultv1.EditionLabel{},
 			LastSeries: c.Labels.GetLastSeries(), LastEdition: max(c.Labels.GetLastEdition(), enamel.FirstCustomEdition-1),
+			Attendees: ev.Expected,
 		},
+		inForce: c, shownLimit: shownLimit, fixed: c.LimitsFixed(), hashed: paced || c.Hashed(), designs: map[enamel.Design]bool{},
 	}
 	count := len(form.GetPlaces())
 	for _, s := range form.GetSeries() {
@@ -58,7 +65,8 @@ func newDraft(c *editions.Catalogue, req *gatewayv1.SaveTradingRequest) (*draft,
 	}
 	// The editions in force keep their labels for now, because the fold may still refuse their removal. So do those of the last save,
 	// whose rules may still be in flight.
-	for _, e := range slices.Concat(c.List, eventlog.EditionsFromProto(c.Labels.GetRules()).List) {
+	for _, e := range slices.Concat(c.List, c.LastSave().Editions.List) {
+		d.designs[c.Design(e.ID)] = true
 		d.reserve(e.Series, uint32(e.ID))
 		if label := c.Label(e.ID); label != nil {
 			d.labels.Editions[uint32(e.ID)] = label
@@ -74,8 +82,18 @@ func newDraft(c *editions.Catalogue, req *gatewayv1.SaveTradingRequest) (*draft,
 			d.reserve(0, e.GetId())
 		}
 	}
+	if paced {
+		d.pace(ev, req)
+	}
+	attendees := req.GetAttendees()
+	if req.GetDraw() == gatewayv1.Draw_DRAW_PACED {
+		attendees = d.rules.Pacing.Attendees
+	}
 	for _, s := range form.GetSeries() {
-		d.addSeries(s, req.GetAttendees())
+		d.addSeries(s, attendees)
+	}
+	if req.GetDraw() != gatewayv1.Draw_DRAW_UNSPECIFIED {
+		d.withdrawOmitted()
 	}
 	for _, place := range form.GetPlaces() {
 		first, last := d.days(place.GetId(), place)
@@ -91,7 +109,27 @@ func newDraft(c *editions.Catalogue, req *gatewayv1.SaveTradingRequest) (*draft,
 	if err := rules.CheckEditions(d.rules); err != nil {
 		d.fail("editions", 0, "%v", err)
 	}
-	return d, d.err
+	if d.err != nil {
+		return nil, d.err
+	}
+	return d, d.finish(ev, req.GetDraw())
+}
+
+// finish adds the automatic values to the rules, and checks for twins.
+func (d *draft) finish(ev editions.Event, draw gatewayv1.Draw) error {
+	next := editions.Catalogue{Editions: d.rules, Labels: d.labels.Build(), Issued: d.inForce.Issued}
+	list := next.WithAppearance(ev.Pictures)
+	if d.hashed {
+		next.List, ev.Expected = list, d.labels.Attendees
+		d.rules = next.Wanted(ev)
+	}
+	switch draw {
+	case gatewayv1.Draw_DRAW_UNSPECIFIED:
+		return nil
+	case gatewayv1.Draw_DRAW_WEIGHTED, gatewayv1.Draw_DRAW_PACED:
+		return editions.CheckTwins(d.inForce.WithAppearance(ev.Pictures), list)
+	}
+	return serve.Malformed("draw", fmt.Errorf("%d: want DRAW_WEIGHTED or DRAW_PACED", draw))
 }
 
 func (d *draft) fail(field string, edition uint32, format string, args ...any) {
@@ -122,11 +160,45 @@ func (d *draft) addSeries(s *gatewayv1.Series, attendees uint32) {
 		if attendees == 0 {
 			d.fail("attendees", 0, "missing: give the expected number, for the limits of a new series")
 		}
-		d.rules.List = append(d.rules.List, rules.DefaultSeries(number, attendees, first, last)...)
+		d.addDefaults(rules.DefaultSeries(number, attendees, first, last))
+	}
+	if d.err == nil && d.rules.Pacing.On() && lacksCommon(s) {
+		metadata := map[string]string{"field": "common", "series": strconv.FormatUint(uint64(number), 10)}
+		d.err = serve.ErrorTelling(metadata, codes.InvalidArgument, gatewayv1.Reason_REASON_MALFORMED,
+			"series %d has only limited pins: add a pin without a limit, to fill its packs", number)
 	}
 	for _, e := range s.GetEditions() {
 		d.add(e, fact.Edition{Series: number, Weight: e.GetWeight(), First: first, Last: last})
 	}
+}
+
+// addDefaults adds editions that have no form. Each keeps any label that it has.
+func (d *draft) addDefaults(list []fact.Edition) {
+	if !d.hashed {
+		d.rules.List = append(d.rules.List, list...)
+		return
+	}
+	for _, e := range list {
+		d.reserve(e.Series, 0)
+		d.add(gatewayv1.Edition_builder{Id: uint32(e.ID), Name: d.inForce.Label(e.ID).GetName(), Limit: e.Limit}.Build(), e)
+	}
+}
+
+// withdrawOmitted keeps the omitted series pins that have copies, and takes them out of packs.
+func (d *draft) withdrawOmitted() {
+	var withdrawn []fact.Edition
+	for _, e := range d.inForce.List {
+		listed := slices.ContainsFunc(d.rules.List, func(other fact.Edition) bool { return other.ID == e.ID })
+		if listed || e.Series == 0 || d.inForce.Issued[uint32(e.ID)] == 0 {
+			continue
+		}
+		if i := slices.IndexFunc(d.rules.List, func(other fact.Edition) bool { return other.Series == e.Series }); i >= 0 {
+			e.First, e.Last = d.rules.List[i].First, d.rules.List[i].Last
+		}
+		e.Weight = 0
+		withdrawn = append(withdrawn, e)
+	}
+	d.addDefaults(withdrawn)
 }
 
 // add completes an edition from its form, and returns its label.
@@ -134,15 +206,10 @@ func (d *draft) add(form *gatewayv1.Edition, e fact.Edition) *vaultv1.EditionLab
 	id := cmp.Or(form.GetId(), d.labels.LastEdition+1)
 	d.reserve(0, id)
 	e.ID, e.Limit = fact.EditionID(id), form.GetLimit()
+	label := vaultv1.EditionLabel_builder{Design: profile.DesignToProto(d.design(form, e)), Name: d.name(form.GetId(), form.GetName())}
+	e.Limit, label.TypedLimit = d.limit(e)
 	d.rules.List = append(d.rules.List, e)
-	design, standard := profile.DesignFromProto(form.GetDesign()), enamel.ForEdition(id)
-	if err := design.Validate(); err != nil {
-		d.fail("design", form.GetId(), "%v", err)
-	}
-	d.labels.Editions[id] = vaultv1.EditionLabel_builder{Name: d.name(form.GetId(), form.GetName()), Design: profile.DesignToProto(enamel.Design{
-		Shape: cmp.Or(design.Shape, standard.Shape), Metal: cmp.Or(design.Metal, standard.Metal), Palette: cmp.Or(design.Palette, standard.Palette),
-		Pattern: cmp.Or(design.Pattern, standard.Pattern), Motif: cmp.Or(design.Motif, standard.Motif),
-	})}.Build()
+	d.labels.Editions[id] = label.Build()
 	return d.labels.Editions[id]
 }
 

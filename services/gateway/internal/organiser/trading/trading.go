@@ -6,7 +6,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"errors"
-	"fmt"
 
 	"google.golang.org/protobuf/proto"
 
@@ -14,11 +13,9 @@ import (
 	"pinfold/internal/domain/rules"
 	"pinfold/internal/serve"
 	"pinfold/internal/storage/eventlog"
-	"pinfold/internal/storage/view"
 	"pinfold/internal/vault/settingstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
-	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/core"
 	"pinfold/services/gateway/internal/core/editions"
 	"pinfold/services/gateway/internal/core/rpcerr"
@@ -27,28 +24,21 @@ import (
 // Handler implements the trading calls of OrganiserService.
 type Handler struct{ *core.App }
 
-func versionOf(c *editions.Catalogue) string { return fmt.Sprintf("%d.%d", c.Adopted, c.LabelsVersion) }
-
 // GetTrading implements OrganiserService.
 func (h *Handler) GetTrading(ctx context.Context, req *gatewayv1.GetTradingRequest) (*gatewayv1.TradingSetup, error) {
-	latest, err := h.Editions.Latest(ctx)
+	latest, ev, err := h.Schedule.Snapshot(ctx)
 	if err != nil {
 		return nil, err
 	}
-	c := *latest
-	if req.GetAttendees() != 0 && len(c.Issued) == 0 {
-		if err := h.Runner.Query(func(_ fact.Seq, r view.Reader) error {
-			inForce, _ := gateway.RulesInForce(r)
-			c.Editions = rules.DefaultEditions(inForce, req.GetAttendees())
-			if c.Adopted != 0 {
-				c.Off, c.Packs = latest.Off, latest.Packs
-			}
-			return nil
-		}); err != nil {
-			return nil, err
-		}
+	poster, err := h.Poster.Status(ctx)
+	if err != nil {
+		return nil, err
 	}
-	b := gatewayv1.TradingSetup_builder{Version: versionOf(&c), Adopted: c.Adopted != 0}
+	c := preview(*latest, ev, req)
+	b := gatewayv1.TradingSetup_builder{
+		Version: versionOf(latest).String(), Adopted: c.Adopted != 0, Attendees: ev.Expected, Guests: ev.Guests,
+		LimitsFixed: latest.LimitsFixed(), OpenJoining: poster.On && !poster.Closed, Finished: ev.Finished,
+	}
 	for _, e := range latest.List {
 		if e.Series != 0 {
 			continue
@@ -64,27 +54,66 @@ func (h *Handler) GetTrading(ctx context.Context, req *gatewayv1.GetTradingReque
 	return b.Build(), nil
 }
 
+// preview returns the catalogue with the default series that a request asks for, if any.
+func preview(c editions.Catalogue, ev editions.Event, req *gatewayv1.GetTradingRequest) *editions.Catalogue {
+	saved := c.Editions
+	switch attendees, draw := req.GetAttendees(), req.GetDraw(); {
+	case attendees == 0:
+	case draw == gatewayv1.Draw_DRAW_PACED && !c.LimitsFixed():
+		c.Editions = editions.ForNewEvent(ev.Rules, max(attendees, ev.Guests))
+	case len(c.Issued) > 0:
+	case draw == gatewayv1.Draw_DRAW_UNSPECIFIED && c.Pacing.On():
+		c.Editions = editions.ForNewEvent(ev.Rules, attendees)
+	default:
+		c.Editions = rules.DefaultEditions(ev.Rules, attendees)
+	}
+	if c.Adopted != 0 {
+		c.Off, c.Packs = saved.Off, saved.Packs
+	}
+	return &c
+}
+
 // SaveTrading implements OrganiserService. It stores the labels before the rules, so that no app sees an edition without its name. The
 // labels also record the request and its rules. That orders concurrent saves, and lets a retry finish an interrupted one.
 func (h *Handler) SaveTrading(ctx context.Context, req *gatewayv1.SaveTradingRequest) (*gatewayv1.TradingSetup, error) {
-	c, err := h.Editions.Latest(ctx)
-	if err != nil {
-		return nil, err
-	}
 	encoded, err := proto.MarshalOptions{Deterministic: true}.Marshal(req)
 	if err != nil {
 		return nil, err
 	}
-	labels := c.Labels
-	if request := sha256.Sum256(encoded); !bytes.Equal(labels.GetRequest(), request[:]) {
-		if labels, err = h.saveLabels(ctx, c, req, request[:]); err != nil {
-			return nil, err
-		}
-	}
-	if _, _, err := h.Editions.Submit(ctx, adoptionOf(ctx, labels)); err != nil {
+	hash := sha256.Sum256(encoded)
+	if err := editions.RetryStale(func() error { return h.save(ctx, req, hash[:]) }); err != nil {
 		return nil, err
 	}
 	return h.GetTrading(ctx, nil)
+}
+
+// save makes one attempt to start or finish a save.
+func (h *Handler) save(ctx context.Context, req *gatewayv1.SaveTradingRequest, hash []byte) error {
+	c, ev, err := h.Schedule.Snapshot(ctx)
+	if err != nil {
+		return err
+	}
+	if ev.Finished {
+		return editions.ErrFinished
+	}
+	labels := c.Labels
+	if !bytes.Equal(labels.GetRequest(), hash) {
+		if labels, err = h.saveLabels(ctx, c, ev, req, hash); err != nil {
+			return err
+		}
+	}
+	adoption := adoptionOf(ctx, labels)
+	if c.Hashed() && adoption.After != c.Adopted {
+		switch shown, _ := parseVersion(req.GetVersion()); fingerprint(c.Editions) {
+		case fingerprint(adoption.Editions): // at most automatic values are missing
+			return h.Editions.Replace(ctx, c, c.Wanted(ev), adoption.Operator)
+		case shown.rules: // only an automatic change has overtaken the save
+			saved := editions.Catalogue{Editions: adoption.Editions, Labels: labels, Issued: c.Issued}
+			return h.Editions.Replace(ctx, c, saved.Wanted(ev), adoption.Operator)
+		}
+	}
+	_, _, err = h.Editions.Submit(ctx, adoption)
+	return err
 }
 
 func adoptionOf(ctx context.Context, labels *vaultv1.TradingLabels) fact.EditionsAdopted {
@@ -93,11 +122,14 @@ func adoptionOf(ctx context.Context, labels *vaultv1.TradingLabels) fact.Edition
 }
 
 // saveLabels stores the labels of a request, unless the fold would refuse its rules.
-func (h *Handler) saveLabels(ctx context.Context, c *editions.Catalogue, req *gatewayv1.SaveTradingRequest, hash []byte) (*vaultv1.TradingLabels, error) {
-	if req.GetVersion() != versionOf(c) {
+func (h *Handler) saveLabels(
+	ctx context.Context, c *editions.Catalogue, ev editions.Event, req *gatewayv1.SaveTradingRequest, hash []byte,
+) (*vaultv1.TradingLabels, error) {
+	shown, ok := parseVersion(req.GetVersion())
+	if current := versionOf(c); !ok || shown.rules != current.rules || shown.labels != current.labels {
 		return nil, editions.Refused(fact.TradeStale, 0)
 	}
-	d, err := newDraft(c, req)
+	d, err := newDraft(c, ev, req, shown.limit)
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,32 @@
+package event
+
+import (
+	"context"
+	"maps"
+
+	"pinfold/services/gateway/internal/core/editions"
+)
+
+// checkEditionPicture returns an error if an edition may not get this picture, which is nil for none.
+func (h *Handler) checkEditionPicture(ctx context.Context, edition uint32, picture []byte) error {
+	c, ev, err := h.Schedule.Snapshot(ctx)
+	switch {
+	case err != nil:
+		return err
+	case ev.Finished:
+		return editions.ErrFinished
+	case !c.Hashed():
+		return nil
+	}
+	pictures := map[uint32][]byte{}
+	maps.Copy(pictures, ev.Pictures)
+	pictures[edition] = picture
+	return editions.CheckTwins(c.WithAppearance(ev.Pictures), c.WithAppearance(pictures))
+}
+
+// recordEditionPicture writes the hash of a saved picture to the log. After a failure, a background job does so.
+func (h *Handler) recordEditionPicture(ctx context.Context, edition uint32) {
+	if err := h.Schedule.Follow(ctx); err != nil {
+		h.Logger.Warn("recording a pin's picture in the log failed, retrying", "edition", edition, "error", err)
+	}
+}
