@@ -17,6 +17,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"pinfold/art/enamel"
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
 	"pinfold/internal/testkit/browsertest"
@@ -107,7 +108,7 @@ func TestBoardTrading(t *testing.T) {
 	ana, ben := e.organiser("ana"), e.organiser("ben")
 	ana.opens("Trading pins")
 	ana.holds("Expected attendees", "200") // two guests are a trial
-	ana.reads("Whale", "older releases")
+	ana.reads("Peacock", "older releases")
 	ana.wantBrief("main", 120)
 	ana.checkPage("trading-start")
 	ana.enters("Expected attendees", "many")
@@ -136,6 +137,9 @@ func TestBoardTrading(t *testing.T) {
 	wantSaved("after the save")
 	refresh.Release()
 	wantSaved("after the older response")
+	ana.enters("Expected attendees", "1,200")
+	ana.clicks("Update rare pins")
+	ana.reads("120 copies")
 
 	t.Log("A lost response adds no second place")
 	ana.missesTrading(2)
@@ -188,6 +192,20 @@ func TestBoardTrading(t *testing.T) {
 	ben.clicks("Save")
 	ben.explains("Number of copies", "at most 200")
 	ana.reads("1 visit · 199 of 200 left", "cannot be removed")
+
+	t.Log("Both pages warn about open joining, and a lower limit needs confirmation")
+	ben.opens("Open joining")
+	ben.reads("1 place has a limited pin")
+	ben.clicks("Turn on open joining")
+	ana.reads("one person can join repeatedly", "The audit lists changes")
+	ana.enters("Number of copies", "15")
+	ana.clicks("Save")
+	ana.reads("falls from 200 to 15.")
+	ana.clicks("Cancel")
+	ana.enters("Number of copies", "150")
+	ana.clicks("Save")
+	ana.clicks("Lower the limit")
+	ana.reads("149 of 150 left")
 	ana.checkPage("trading-place")
 	ana.clicks("Replace the code")
 	ana.clicks("Replace")
@@ -199,9 +217,6 @@ func TestBoardTrading(t *testing.T) {
 	}
 
 	t.Log("Series, pins and packs")
-	ana.enters("Expected attendees", "1,200")
-	ana.clicks("Update rare pins")
-	ana.reads("120 copies")
 	ana.pressesLabel("Edit series 2")
 	ana.enters("Name", "Harbour food")
 	ana.enters("Last day", day(3))
@@ -254,7 +269,7 @@ func TestBoardTrading(t *testing.T) {
 	e.lasts(day(364), day(370))
 	next.until(`!document.querySelector("#setup-file").value`)
 	next.choosesFile("#setup-file", "setup.json", file)
-	next.reads("older releases", "with rare pins for 1,200 attendees", "Print them again")
+	next.reads("older releases", "follow this event’s size, now 200 attendees", "Print them again")
 	next.click(labelled("Also turn on trading"))
 	next.savePage("trading-load")
 	next.clicks("Replace the set-up")
@@ -262,8 +277,8 @@ func TestBoardTrading(t *testing.T) {
 	loaded := e.tradingSetup()
 	got := loaded.GetEditions()
 	if booth, mascot := got.GetPlaces()[0], got.GetSeries()[0].GetEditions()[0]; !got.GetOn() || got.GetPackSize() != 4 || len(got.GetPlaces()) != 2 ||
-		booth.GetLimit() != 200 || booth.GetLastDay() != day(367) || got.GetSeries()[1].GetLastDay() != day(368) ||
-		mascot.GetName() != "Mascot" || mascot.GetWeight() != 2 || mascot.GetDesign().GetMetal() != "gold" {
+		booth.GetLimit() != 150 || booth.GetLastDay() != day(367) || got.GetSeries()[1].GetLastDay() != day(368) ||
+		mascot.GetName() != "Mascot" || !got.GetPaced() || mascot.GetDesign().GetMetal() != enamel.ForPacedEdition(110).Metal {
 		t.Errorf("loaded %v", got)
 	}
 	next.servesBrand(fmt.Sprintf(`b.editions?.[101] && b.editions[%d]`, got.GetPlaces()[0].GetId()))
@@ -298,6 +313,10 @@ func TestBoardTrading(t *testing.T) {
 		t.Errorf("got the signs %v, want %v", signs, loaded.GetSigns())
 	}
 	next.opens("Trading pins")
+	next.enters("Expected attendees", "700")
+	next.clicks("Update rare pins")
+	next.reads("70 copies")
+	next.wantTexts(".edition-series:first-child .rare", "5 copies", "70 copies", "70 copies", "70 copies")
 	next.pressesLabel("Edit: Acme booth")
 	next.clicks("Remove the place")
 	next.clicks("Remove")

@@ -16,6 +16,7 @@ import { describeStage, isJoinable } from "./results/stage.js";
 /** @typedef {import("../../lib/messages.js").Overview} Overview */
 
 const source = "OverviewService/GetOverview";
+const trading = "OrganiserService/GetTrading";
 
 /** @param {string} label @param {number} n -1 if it is unknown @param {number} whole */
 function tile(label, n, whole) {
@@ -71,8 +72,9 @@ export function page(board) {
 			life && h("div", { className: "stack" },
 				h("dl", { className: "tiles" }, drawTiles(overview)),
 				h("div", { className: jumped ? "stack" : "columns" },
-					!jumped && drawSteps(checklist(overview, life, now, may)),
+					!jumped && drawSteps(checklist({ ...overview, trading: store.get(trading) }, life, now, may)),
 					drawAttention(board, overview, now))));
 	}
-	return { needs: [source], draw };
+	const pollTrading = () => store.resource(trading).poll(); // not in needs, because this page works without the rewards service
+	return { needs: [source], draw, open: pollTrading, tick: pollTrading };
 }

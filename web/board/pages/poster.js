@@ -19,6 +19,7 @@ import { sheet } from "./poster/sheet.js";
  */
 
 const source = "PosterService/GetPoster";
+const trading = "OrganiserService/GetTrading";
 const defaultCap = 200;
 const maxCap = 100_000;
 
@@ -42,15 +43,17 @@ function stateOf({ state, closed, joined, cap, room }) {
 /** @param {string} text @param {string} [details] for the volunteer */
 const warning = (text, details) => callout("warning", h("p", {}, text), details && technical(details));
 
-/** @param {Poster} poster */
-function drawWarnings(poster) {
+/** @param {Poster} poster @param {import("../../lib/messages.js").Editions | undefined} editions */
+function drawWarnings(poster, editions) {
 	const { state, closed, code, joined, cap, guestPins, room } = poster;
 	const lacking = cap - joined - room;
+	const limited = editions?.on ? editions.places.filter(place => place.limit > place.issued).length : 0;
 	const warnings = closed ? [] : [
 		state === "POSTER_STATE_RESTORED" && warning(words.restored),
 		!guestPins && warning(words.noGuestPins, "Raise --guest-pins above 0."),
 		guestPins > 0 && code && lacking > 0 && warning(words.littleRoom({ room }), `Raise --guest-pins to at least ${guestPins + lacking}.`),
 		code && isLocal(linkOf(poster)) && warning(words.localLink, "Set --public-url."),
+		limited > 0 && warning(words.limitedPlaces({ n: limited })),
 	];
 	return h("div", { className: "stack", role: "status", hidden: !warnings.some(Boolean) }, warnings);
 }
@@ -137,7 +140,9 @@ export function page(board) {
 			const wanted = query.get("language") ?? "";
 			if (Object.hasOwn(languageNames, wanted)) language = wanted;
 			attach(drawPrintout, { signal: left }); // so the browser's own Print command works too
+			return board.store.refresh([trading]);
 		},
+		tick: () => board.store.resource(trading).poll(), // not in needs, because the poster works without the rewards service
 		draw() {
 			const poster = resource.value;
 			const link = activeLink();
@@ -146,7 +151,7 @@ export function page(board) {
 					link && copyButton({ label: words.copyLink, text: link }),
 					link && button(words.print, { className: "act", run: () => printed.painted().then(() => print()) })),
 				poster && h("div", { className: "split" },
-					h("div", { className: "stack" }, drawWarnings(poster), drawSettings(poster)),
+					h("div", { className: "stack" }, drawWarnings(poster, board.store.get(trading)?.editions), drawSettings(poster)),
 					card(words.preview,
 						preview.draw(link, language),
 						field({ label: words.language, options: languageNames, value: language, oninput: event => chooseLanguage(event.target.value) }))));

@@ -14,19 +14,21 @@ import { packsForm } from "./trading/forms.js";
 import { Panels } from "./trading/panels.js";
 import { placesCard } from "./trading/places.js";
 import { signPrinter } from "./trading/print.js";
-import { seriesCard } from "./trading/series.js";
+import { rareCard } from "./trading/rare.js";
+import { drawSeriesCard } from "./trading/series.js";
 import { startCard } from "./trading/start.js";
+import { pinUploads } from "./trading/uploads.js";
 
-/** @typedef {{ board: import("../router.js").Board, pictures: Pictures, panels: Panels }} Trading what the parts of this page share */
+/** @typedef {{ board: import("../router.js").Board, pictures: Pictures, panels: Panels, uploads: ReturnType<typeof pinUploads> }} Trading what the parts of this page share */
 
 /** @param {import("../router.js").Board} board @returns {import("../router.js").Page} */
 export function page(board) {
 	/** @type {Trading} */
-	const trading = { board, pictures: new Pictures(board), panels: new Panels() };
+	const trading = { board, pictures: new Pictures(board), panels: new Panels(), uploads: pinUploads(board) };
 	const printer = signPrinter(board);
 	const start = startCard(board);
 	const places = placesCard(trading, printer);
-	const series = seriesCard(trading);
+	const rare = rareCard(board);
 	const packs = packsForm(board);
 	const switching = new Action();
 
@@ -40,12 +42,15 @@ export function page(board) {
 	}
 
 	function drawContent() {
-		const { on } = setupOf(board).editions;
+		const { adopted, finished, editions: { on } } = setupOf(board);
+		if (finished) return h("div", { className: "stack" }, callout("info", h("p", {}, words.finished)), adopted && [places.draw(), drawSeriesCard(trading)]);
+		if (!adopted) return start.draw();
 		const toggle = { id: "trading-switch", action: switching, subject: `trading ${on}`, run: () => turn({ on: !on }) };
 		return h("div", { className: "stack" },
 			!on && callout("warning", h("p", {}, words.isOff), actions(button(words.turnOn, { ...toggle, className: "act" }))),
+			rare.draw(),
 			places.draw(),
-			series.draw(),
+			drawSeriesCard(trading),
 			foldedCard({ title: words.packs, content: packs.draw() }),
 			actions(on && button(words.turnOff, toggle)));
 	}
@@ -53,7 +58,7 @@ export function page(board) {
 	return {
 		draw() {
 			const setup = board.store.get(source);
-			return h("div", { id: "trading" }, pageHeader(common.pages.trading), setup && (setup.adopted ? drawContent() : start.draw()));
+			return h("div", { id: "trading" }, pageHeader(common.pages.trading), setup && drawContent());
 		},
 		needs: [source, branding, "RulesService/GetRulesForm"],
 		open(_, left) {

@@ -3,6 +3,7 @@
 import { Refused } from "../../../lib/api.js";
 import shared from "../../../words/board/console.js";
 import words from "../../../words/board/look.js";
+import tradingWords from "../../../words/board/trading.js";
 import { describeError } from "../../errors.js";
 import { technical } from "../../parts.js";
 
@@ -13,6 +14,8 @@ export function explain(error, name) {
 	if (!(error instanceof Refused) || error.passes) return describeError(error);
 	if (isStale(error)) return words.stalePicture;
 	if (error.reason === "UPLOAD_TOO_LARGE") return words.full;
+	if (error.reason === "CLOSED" && name.startsWith("edition")) return tradingWords.finished;
+	if (error.metadata.field === "twin") return tradingWords.twin;
 	if (error.reason !== "MALFORMED") return shared.notSaved;
 	const { problem, other } = error.metadata;
 	const aboutName = { no_name: words.noName, long_name: words.longName, taken: words.takenName({ name: other }) }[problem];

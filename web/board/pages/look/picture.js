@@ -19,6 +19,7 @@ import { sourceLine } from "./source.js";
  * @typedef {object} Chosen a converted file
  * @property {number} chosenAt
  * @property {Blob} file
+ * @property {string} fileName
  * @property {string} url of the converted image
  * @property {string} version the version that it is to replace
  * @property {boolean} hasName whether a logo contains the event's name
@@ -81,7 +82,7 @@ function pictureControl(board, name) {
 		const file = await uploadable(choice.file);
 		const { image, logoHasName } = await send(board, { item: name, dryRun: true }, file, signal);
 		const url = `data:image/${isLogo ? "png" : "jpeg"};base64,${image}`;
-		return { chosenAt: choice.chosenAt, file, url, version, hasName: !!logoHasName };
+		return { chosenAt: choice.chosenAt, file, fileName: choice.file.name, url, version, hasName: !!logoHasName };
 	}
 
 	/** @param {File} file @param {Options["reveal"]} reveal */

@@ -4,9 +4,11 @@ import words from "../../../words/board/overview.js";
 import { formatDay, formatTime } from "../../dates.js";
 import { pageURL } from "../../parts.js";
 import { isJoinable, uploadsEnd } from "../results/stage.js";
+import { eventSize } from "../trading/editions.js";
 
 /**
- * @typedef {import("../../../lib/messages.js").Overview} Overview
+ * @typedef {import("../../../lib/messages.js").TradingSetup} TradingSetup
+ * @typedef {import("../../../lib/messages.js").Overview & { trading?: TradingSetup }} Overview
  * @typedef {import("../../../lib/messages.js").Lifecycle} Lifecycle
  *
  * @typedef {object} Step
@@ -33,6 +35,16 @@ function mailSteps({ unsent, remindable, mailed, mailConfigured, mailing, lastMa
 	return [...steps, { id: "remind", href: pageURL("mail", { remind: "1" }), text: words.notJoined({ n: remindable }), ...now - Number(lastMailedMs) < remindAfterMs && { need: "later" } }];
 }
 
+/** The step is due while the number of rare pins rests on a guess. @param {TradingSetup | undefined} setup @returns {Step} */
+function tradingStep(setup) {
+	const step = /** @type {const} */ ({ id: "trading", href: pageURL("trading") });
+	if (!setup?.adopted) return { ...step, need: "later" };
+	if (!setup.editions?.on) return { ...step, done: true, text: words.tradingOff };
+	const n = eventSize(setup);
+	const done = setup.limitsFixed || (setup.editions.paced ? setup.attendees > 0 || setup.guests >= n : setup.guests <= n);
+	return { ...step, done, hint: words.rareFor({ n }) };
+}
+
 /** @param {Overview} o @param {Lifecycle} life @param {number} now @returns {Step[]} */
 function before(o, life, now) {
 	const begun = o.invited > 0 || o.poster;
@@ -45,7 +57,7 @@ function before(o, life, now) {
 		{ id: "dates", href: pageURL("rules"), done: Number(life.closesMs) > 0 },
 		{ id: "look", href: pageURL("look"), done: o.hasLook, ...begun && { need: "later" } },
 		{ id: "privacy", href: pageURL("look", { section: "links" }), done: o.hasPrivacyNotice, ...begun && { need: "later" } },
-		...joining, ...mailSteps(o, now), ...print,
+		...joining, tradingStep(o.trading), ...mailSteps(o, now), ...print,
 		{ id: "desk", href: pageURL("staff"), done: o.desks > 0 },
 		{ id: "spare", href: pageURL("staff"), done: o.organisers > 1, hint: words.whySpare },
 	];

@@ -1,8 +1,13 @@
 /** The days of a series or a place. */
 
 import texts from "../../../words/all/place-sign.js";
-import { addDays, formatShortDays } from "../../dates.js";
+import { addDays, formatShortDays, localInput } from "../../dates.js";
+import { inPacks } from "./editions.js";
 
+/**
+ * @import { Editions, Series } from "../../../lib/messages.js"
+ * @import { Board } from "../../router.js"
+ */
 /** @typedef {{ firstDay: string, lastDay: string }} Days either is "" if there is no such bound */
 
 /** Such as "From Jun 8"; "" for every day. @param {Days} days @param {string} language */
@@ -21,8 +26,25 @@ export function firstGap(series, firstDay, lastDay) {
 	return { firstDay, lastDay: [lastDay, ...ends].sort()[0] };
 }
 
-/** Reports whether none of the days is in the event, as after a postponement. @param {Days} days @param {import("../../router.js").Board} board */
+/** Reports whether none of the days is in the event, as after a postponement. @param {Days} days @param {Board} board */
 export function missesEvent({ firstDay, lastDay }, { store }) {
 	const event = store.get("RulesService/GetRulesForm")?.form;
 	return !!(lastDay && event?.firstDay && lastDay < event.firstDay || firstDay && event?.lastDay && firstDay > event.lastDay);
+}
+
+/** The first days of the event without a series in packs. Without dates, the event has only today. @param {Board} board @param {Editions} editions */
+export function uncovered({ store }, { series }) {
+	const form = store.get("RulesService/GetRulesForm")?.form;
+	if (!form) return undefined;
+	const today = localInput(store.now()).slice(0, 10);
+	const first = form.firstDay > today ? form.firstDay : today;
+	return firstGap(series.filter(one => one.editions.some(inPacks)), first, form.lastDay || first);
+}
+
+/** Adds an empty series for the first days that have none, or else for every day. @param {Board} board @param {Editions} editions @returns {Series} */
+export function newSeries(board, editions) {
+	const dated = board.store.get("RulesService/GetRulesForm")?.form?.lastDay;
+	const series = { number: 0, name: "", firstDay: "", lastDay: "", ...dated ? uncovered(board, editions) : {}, editions: [] };
+	editions.series.push(series);
+	return series;
 }

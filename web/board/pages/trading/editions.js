@@ -8,7 +8,7 @@ import partNames from "../../../words/parts.js";
 /**
  * @import { Edition, Editions, SaveTradingRequest, Series, TradingSetup } from "../../../lib/messages.js"
  * @import { Board } from "../../router.js"
- * @typedef {(editions: Editions) => false | void} Edit changes its argument, or returns false if there is nothing to save
+ * @typedef {(editions: Editions) => false | void | Promise<false | void>} Edit changes its argument, or returns false if there is nothing to save
  */
 
 export const source = "OrganiserService/GetTrading";
@@ -16,6 +16,8 @@ export const source = "OrganiserService/GetTrading";
 export const attendeesPerRareCopy = 10;
 export const maxCopies = 1_000_000;
 export const defaultAttendees = 200;
+/** A shorter guest list is probably a trial. */
+export const fewestGuests = 20;
 const maxAttempts = 5;
 
 /** Call it only once the store has loaded. @param {Board} board */
@@ -28,9 +30,23 @@ export const itemOf = ({ id }) => `edition/${id}`;
 export const packPins = (/** @type {Editions} */ { series }) => series.flatMap(one => one.editions);
 export const allPins = (/** @type {Editions} */ editions) => [...editions.places, ...packPins(editions)];
 export const findPin = (/** @type {Editions} */ editions, /** @type {number} */ id) => allPins(editions).find(pin => pin.id === id);
+export const inPacks = (/** @type {Edition} */ { weight }) => weight > 0;
+
+/** @param {Editions} editions @param {number} number */
+export function findSeries(editions, number) {
+	const series = editions.series.find(one => one.number === number);
+	if (!series) throw new Error(words.gone);
+	return series;
+}
 
 /** The number of attendees that the limits of the rare pins are meant for, or 0 if there is no rare pin. @param {Editions} editions */
 export const expectedAttendees = editions => attendeesPerRareCopy * Math.max(0, ...packPins(editions).map(({ limit }) => limit));
+
+/** The number of people that default limits are meant for. @param {TradingSetup} setup */
+export function eventSize({ editions, attendees, guests }) {
+	if (editions?.paced) return Math.max(attendees || defaultAttendees, guests);
+	return editions && expectedAttendees(editions) || (guests >= fewestGuests ? guests : defaultAttendees);
+}
 
 export const motifName = (/** @type {Edition} */ { design }) => /** @type {Record<string, string>} */ (partNames.motifs)[design?.motif ?? ""] ?? "";
 export const pinName = (/** @type {Edition} */ pin) => pin.name || motifName(pin);
@@ -45,22 +61,38 @@ export function sameName(a, b) {
 /** Translates the gateway's refusal of some editions. Other errors stay as they are. @param {unknown} error @param {Editions} editions the saved ones */
 export function translate(error, editions) {
 	if (!(error instanceof Refused)) return error;
-	const problem = describeRefusal(error);
+	const problem = describeRefusal(error, editions);
 	if (!problem) return error;
 	const pin = findPin(editions, Number(error.metadata.edition));
 	return new Error(pin ? words.about({ name: pinName(pin), problem }) : problem);
 }
 
-/** @param {Refused} error */
-function describeRefusal({ reason, metadata }) {
+/** Whether a gateway of an earlier release has refused a request. @param {unknown} error */
+const isUnknownField = error => error instanceof Refused && error.code === "invalid_argument" && error.message.includes("unknown field");
+
+/** @param {Refused} error @param {Editions} editions */
+function describeRefusal(error, editions) {
+	const { reason, metadata } = error;
+	if (isUnknownField(error)) return words.notUpgraded;
 	if (metadata.refusal === "HAS_COPIES") return words.hasCopies;
+	if (reason === "CLOSED") return words.finished;
 	if (reason !== "MALFORMED") return "";
-	return { name: words.badName, days: words.badDays, design: words.badDesign }[metadata.field] ?? words.tooMany;
+	const other = findPin(editions, Number(metadata.other));
+	const twin = other ? words.twinOf({ name: pinName(other) }) : words.twin;
+	return { name: words.badName, days: words.badDays, design: words.badDesign, common: words.noCommon, twin }[metadata.field] ?? words.tooMany;
 }
 
+/** Returns a deep copy without some keys. @template T @param {T} value @param {string[]} keys @returns {T} */
+export const without = (value, keys) => JSON.parse(JSON.stringify(value, (key, part) => keys.includes(key) ? undefined : part));
+
 /** @param {Board} board @param {import("../../../lib/messages.js").Methods["OrganiserService/SaveTrading"]["request"]} request */
-export const saveTrading = ({ api, store }, request) =>
-	store.resource(source).save(() => api.call("OrganiserService/SaveTrading", request), saved => saved);
+export function saveTrading({ api, store }, request) {
+	const write = () => api.call("OrganiserService/SaveTrading", request).catch(error => {
+		if (!isUnknownField(error) || request.draw === "DRAW_PACED") throw error;
+		return api.call("OrganiserService/SaveTrading", without(request, ["draw", "paced", "certified"]));
+	});
+	return store.resource(source).save(write, saved => saved);
+}
 
 /**
  * Saves an edit, unless the editions have changed since the version.
@@ -69,25 +101,22 @@ export const saveTrading = ({ api, store }, request) =>
 export async function save(board, version, edit, extra) {
 	const saved = setupOf(board).editions;
 	const editions = structuredClone(saved);
-	if (edit(editions) === false) return;
+	if (await edit(editions) === false) return;
 	for (const place of editions.places) place.name = pinName(place); // a restore can lose a name, and the gateway requires one
 	try {
-		await saveTrading(board, { version, editions, attendees: expectedAttendees(saved) || defaultAttendees, ...extra });
+		const attendees = saved.paced ? 0 : eventSize(setupOf(board)); // 0 keeps the saved number
+		await saveTrading(board, { version, editions, attendees, draw: saved.paced ? "DRAW_PACED" : "DRAW_WEIGHTED", ...extra });
 	} catch (error) {
 		throw translate(error, saved);
 	}
 }
 
-/**
- * Saves an edit, and repeats it if someone else has saved first. The edit must be idempotent, because that may have been an earlier
- * call whose response was lost.
- * @param {Board} board @param {Edit} edit @param {Partial<SaveTradingRequest>} [extra]
- */
-export async function change(board, edit, extra) {
-	for (let attempt = 0; attempt < maxAttempts; attempt++) {
+/** Repeats an attempt while someone else saves first. @template T @param {Board} board @param {() => Promise<T>} attempt */
+export async function untilCurrent(board, attempt) {
+	for (let n = 0; n < maxAttempts; n++) {
 		await board.store.resource(source).saved();
 		try {
-			return await save(board, setupOf(board).version, edit, extra);
+			return await attempt();
 		} catch (error) {
 			if (!(error instanceof Refused && error.reason === "STALE")) throw error;
 		}
@@ -95,3 +124,10 @@ export async function change(board, edit, extra) {
 	}
 	throw new Error(common.stale);
 }
+
+/**
+ * Saves an edit, and repeats it if someone else has saved first. The edit must be idempotent, because that may have been an earlier
+ * call whose response was lost.
+ * @param {Board} board @param {Edit} edit @param {Partial<SaveTradingRequest>} [extra]
+ */
+export const change = (board, edit, extra) => untilCurrent(board, () => save(board, setupOf(board).version, edit, extra));

@@ -4,21 +4,21 @@ import { h } from "../../../lib/ui/draw.js";
 import words from "../../../words/board/trading.js";
 import { Editor } from "../../editor.js";
 import { FieldErrors, parseCount } from "../../field.js";
-import {
-	attendeesPerRareCopy, expectedAttendees, findPin, itemOf, maxCopies, motifName, packPins, pinName, sameName, save, setupOf, source,
-} from "./editions.js";
+import { callout } from "../../parts.js";
+import { eventSize, findPin, findSeries, itemOf, maxCopies, motifName, packPins, pinName, sameName, save, setupOf, source } from "./editions.js";
+import { nameFromFile } from "./filenames.js";
+import { confirmLimits, defaultLimit } from "./limits.js";
+import { matchRarity, replaceWithRare, successorOf } from "./rarity.js";
+import { copyPicture } from "./transfer.js";
 
 /**
- * @import { Edition, Editions } from "../../../lib/messages.js"
+ * @import { Edition, Editions, SaveTradingRequest, Series } from "../../../lib/messages.js"
  * @import { Board } from "../../router.js"
  * @import { Trading } from "../trading.js"
  * @import { Values } from "../../editor.js"
  */
 
 const maxAttendees = 1_000_000;
-/** The chances of the default series. */
-const openWeight = 10;
-const rareWeight = 2;
 
 export const nameInput = /** @type {const} */ ({ maxLength: 60, autocomplete: "off" });
 export const countInput = /** @type {const} */ ({ inputMode: "numeric", autocomplete: "off", className: "short" });
@@ -56,8 +56,10 @@ function parseDays(formID, { firstDay, lastDay }) {
  * @param {(found: T) => Values} part.read
  * @param {(found: T, values: Values, editions: Editions) => void} part.write it throws FieldErrors
  * @param {ReturnType<import("../look/picture.js").Pictures["of"]>} [part.picture] is saved afterwards
+ * @param {(values: Values) => Partial<SaveTradingRequest>} [part.extra] more fields of the request
+ * @param {(values: Values) => Promise<void>} [part.finish] runs last
  */
-function partEditor(board, { name, labels, find, read, write, picture }) {
+function partEditor(board, { name, labels, find, read, write, picture, extra, finish }) {
 	const editor = new Editor(board, {
 		name,
 		labels,
@@ -68,14 +70,20 @@ function partEditor(board, { name, labels, find, read, write, picture }) {
 			const found = find(editions);
 			return found && { version, values: read(found) };
 		},
-		async save(values, version) {
+		async save(values, version, askOnce) {
 			const chosen = picture?.chosen;
-			await save(board, version, editions => {
+			if (values.limit) await board.store.refresh([source]); // the version does not change with a pin's first copy
+			const saved = setupOf(board).editions;
+			let confirmed = false;
+			await save(board, version, async editions => {
 				const found = find(editions);
 				if (!found) throw new Error(words.gone);
 				write(found, values, editions);
-			});
-			return !chosen || picture.save(chosen);
+				confirmed = await confirmLimits(saved, editions, askOnce);
+				if (!confirmed) return false;
+			}, extra?.(values));
+			if (!confirmed || chosen && !await picture.save(chosen)) return false;
+			return finish?.(values);
 		},
 	});
 	editor.follow(); // a panel needs its full height before it scrolls into view
@@ -90,12 +98,8 @@ function parseLimit({ limit, issued }, values) {
 	return wanted;
 }
 
-/** Gives a pin that becomes rare or common the chance and the frame of such pins in its series. @param {Editions} editions @param {Edition} pin @param {boolean} rare */
-function setRarity(editions, pin, rare) {
-	const model = editions.series.find(one => one.editions.includes(pin))?.editions.find(({ limit }) => limit > 0 === rare);
-	pin.weight = model?.weight ?? (rare ? rareWeight : openWeight);
-	if (model?.design && pin.design) pin.design = { ...model.design, palette: pin.design.palette, motif: pin.design.motif };
-}
+/** @param {Edition[]} pins those that a form changes */
+const drawAuditNote = pins => pins.some(pin => pin.limit && pin.issued) && h("small", {}, words.audited);
 
 /** The fields that pins and places share. @param {Editor} editor @param {Trading} trading @param {{ id: number, placeholder?: string, limitHint: string }} options */
 function drawPinFields(editor, { board, pictures }, { id, placeholder, limitHint }) {
@@ -104,25 +108,51 @@ function drawPinFields(editor, { board, pictures }, { id, placeholder, limitHint
 		editor.field("name", { ...nameInput, placeholder }),
 		pictures.of(itemOf(pin)).draw({ label: pinName(pin) }),
 		editor.field("limit", { ...countInput, hint: pin.issued && pin.limit ? words.limitFixed : limitHint }),
+		drawAuditNote([pin]),
 	];
 }
 
-/** @param {Trading} trading @param {Edition} edition a pin of a series */
+/** @param {Trading} trading @param {Edition} edition a pin of a series @returns {import("./panels.js").Form} */
 export function pinForm(trading, edition) {
+	const { board, panels, pictures } = trading;
 	const { id } = edition;
-	const editor = partEditor(trading.board, {
+	const picture = pictures.of(itemOf(edition));
+	const pictureName = () => picture.chosen ? nameFromFile(picture.chosen.fileName) : "";
+	const seriesIn = (/** @type {Editions} */ { series }) => /** @type {Series} */ (series.find(one => one.editions.some(pin => pin.id === id)));
+
+	/** Whether a limit would apply to a new pin instead of this one. */
+	function staysCommon() {
+		const { editions } = setupOf(board);
+		const pin = findPin(editions, id);
+		return editions.paced && !!pin?.issued && !pin.limit;
+	}
+
+	const editor = partEditor(board, {
 		name: `edition-${id}`,
 		labels: { name: words.name, limit: words.limit },
-		picture: trading.pictures.of(itemOf(edition)),
+		picture,
 		find: editions => findPin(editions, id),
 		read: pin => ({ name: pin.name, limit: String(pin.limit || "") }),
 		write(pin, values, editions) {
+			pin.name = values.name.trim() || pictureName();
+			if (values.limit.trim() && staysCommon()) return replaceWithRare(seriesIn(editions), pin, countIn(values, "limit", maxCopies));
 			const limit = parseLimit(pin, values);
-			if (!limit !== !pin.limit) setRarity(editions, pin, limit > 0);
-			Object.assign(pin, { name: values.name, limit });
+			const rarityChanges = !limit !== !pin.limit;
+			pin.limit = limit;
+			if (rarityChanges) matchRarity(seriesIn(editions), pin);
+		},
+		async finish(values) {
+			const successor = values.limit.trim() && staysCommon() && successorOf(seriesIn(setupOf(board).editions), edition);
+			if (!successor) return;
+			await copyPicture(board, edition, successor);
+			if (panels.opened(`pin ${id}`)) panels.open(`pin ${successor.id}`, () => pinForm(trading, successor));
 		},
 	});
-	const drawFields = () => drawPinFields(editor, trading, { id, placeholder: motifName(edition), limitHint: words.pinLimitHint });
+	const drawFields = () => drawPinFields(editor, trading, {
+		id,
+		placeholder: pictureName() || motifName(edition),
+		limitHint: staysCommon() ? words.staysCommon : words.pinLimitHint,
+	});
 	return { draw: () => editor.draw(drawFields) };
 }
 
@@ -143,7 +173,11 @@ export function placeForm(trading, { id }) {
 			Object.assign(place, { name, limit: parseLimit(place, values) }, parseDays(formID, values));
 		},
 	});
-	const drawFields = () => [drawPinFields(editor, trading, { id, limitHint: words.placeLimitHint }), drawDays(editor, words.placeDaysHint)];
+	const drawFields = () => [
+		drawPinFields(editor, trading, { id, limitHint: words.placeLimitHint }),
+		h("div", { role: "status" }, editor.values.limit.trim() && setupOf(trading.board).openJoining && callout("warning", h("p", {}, words.openJoining))),
+		drawDays(editor, words.placeDaysHint),
+	];
 	return { draw: () => editor.draw(drawFields) };
 }
 
@@ -160,23 +194,34 @@ export function seriesForm(board, number) {
 	const drawFields = () => [
 		editor.field("name", { ...nameInput, placeholder: words.seriesNumber({ n: number }) }),
 		drawDays(editor, words.seriesDaysHint),
+		drawAuditNote(findSeries(setupOf(board).editions, number).editions),
 	];
 	return { draw: () => editor.draw(drawFields) };
 }
 
-/** Sets the limit of every rare pin. @param {Board} board */
+/** @param {ReturnType<typeof setupOf>} setup */
+function attendeesHint(setup) {
+	const { editions, attendees, guests, limitsFixed } = setup;
+	if (!editions.paced) return words.attendeesHint;
+	const followsGuests = guests > attendees && guests === eventSize(setup);
+	return [limitsFixed ? words.attendeesFixed : words.startHint, followsGuests && words.moreGuests({ n: guests })].filter(Boolean).join(" ");
+}
+
+/** Under pacing, the gateway derives the limits. Otherwise this form sets that of every rare pin. @param {Board} board */
 export function attendeesForm(board) {
 	const editor = partEditor(board, {
 		name: "trading-attendees",
 		labels: { attendees: words.attendees },
 		find: editions => editions,
-		read: editions => ({ attendees: String(expectedAttendees(editions)) }),
+		read: editions => ({ attendees: String(editions.paced && setupOf(board).attendees || eventSize(setupOf(board))) }),
+		extra: values => ({ attendees: countIn(values, "attendees") }),
 		write(editions, values) {
-			const limit = Math.max(Math.floor(countIn(values, "attendees") / attendeesPerRareCopy), 1);
+			if (editions.paced) return;
+			const limit = defaultLimit(countIn(values, "attendees"));
 			for (const pin of packPins(editions)) pin.limit &&= limit;
 		},
 	});
-	const drawFields = () => editor.field("attendees", { ...countInput, hint: words.attendeesHint });
+	const drawFields = () => editor.field("attendees", { ...countInput, hint: attendeesHint(setupOf(board)) });
 	return { draw: () => editor.draw(drawFields, { saveLabel: words.setLimits, saveClass: "" }) }; // adding a place is the main action
 }
 

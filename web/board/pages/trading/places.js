@@ -29,7 +29,7 @@ async function addPlace(board, name) {
 	const existed = isIn(setupOf(board).editions);
 	await change(board, editions => {
 		if (isIn(editions)) return false;
-		editions.places.push({ id: 0, name, limit: 0, weight: 0, firstDay: "", lastDay: "", issued: 0 });
+		editions.places.push({ id: 0, name, limit: 0, weight: 0, firstDay: "", lastDay: "", issued: 0, certified: false });
 	});
 	announce(existed ? words.exists({ name }) : words.added({ name }));
 }
@@ -60,7 +60,7 @@ const describePlace = (board, place, sign) => [
 	place.limit && words.left({ n: place.limit - place.issued, limit: place.limit }),
 	describeDays(place, lang),
 	missesEvent(place, board) && words.outside,
-	!sign?.code && words.noCode,
+	!sign?.code && !setupOf(board).finished && words.noCode,
 ].filter(Boolean).join(" · ");
 
 /** @param {Sign} sign */
@@ -122,14 +122,15 @@ export function placesCard(trading, printer) {
 		const key = `place ${id}`;
 		const name = pinName(place);
 		const sign = signOf(board, place);
-		const panel = panels.opened(key);
+		const editable = !setupOf(board).finished;
+		const panel = editable && panels.opened(key);
 		const toggle = () => panels.toggle(key, () => placeForm(trading, place));
 		const printOne = () => printer.print({ language, id });
 		return h("li", { key },
 			h("div", { className: "edition-place" },
 				pinCanvas(place, { pixels: 128 }),
 				h("p", {}, h("strong", {}, h("bdi", {}, name)), h("small", {}, describePlace(board, place, sign)))),
-			actions(
+			editable && actions(
 				sign?.code && button(words.print, { ariaLabel: `${words.print}: ${name}`, action: printing, run: printOne }),
 				button(words.edit, { ariaLabel: `${words.edit}: ${name}`, ariaExpanded: String(!!panel), run: toggle })),
 			h("div", {}, panel && h("div", { className: "edition-panel with-sign" }, panel.draw(), drawSign(place, sign))));
@@ -140,12 +141,14 @@ export function placesCard(trading, printer) {
 		button(words.printAll, { action: printing, run: () => printer.print({ language }) }));
 
 	function draw() {
-		const { editions: { places }, signs } = setupOf(board);
+		const { editions: { places }, signs, finished } = setupOf(board);
+		const list = places.length > 0 && h("ul", { className: "lines" }, places.map(drawPlace));
+		if (finished) return list && card(words.places, list);
 		const sign = signs.find(({ code }) => code);
 		return card(words.places,
 			h("p", { className: "quiet" }, words.placesHint),
 			newPlace.draw(),
-			places.length > 0 && h("ul", { className: "lines" }, places.map(drawPlace)),
+			list,
 			h("div", { role: "status" }, sign && drawLinkWarning(sign)),
 			sign && drawPrintAll());
 	}

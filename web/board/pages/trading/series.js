@@ -1,120 +1,125 @@
 /** The card with the series and their pins. */
 
 import { button } from "../../../lib/ui/action.js";
-import { confirmDanger } from "../../../lib/ui/dialog.js";
 import { h } from "../../../lib/ui/draw.js";
 import { lang } from "../../../lib/words.js";
-import common from "../../../words/board/console.js";
 import words from "../../../words/board/trading.js";
-import { localInput } from "../../dates.js";
-import { actions, announce, callout, card } from "../../parts.js";
-import { describeDays, firstGap, missesEvent } from "./days.js";
-import { change, expectedAttendees, itemOf, packPins, pinName, seriesName, setupOf } from "./editions.js";
-import { attendeesForm, pinForm, seriesForm } from "./forms.js";
+import { actions, callout, card } from "../../parts.js";
+import { describeDays, missesEvent, newSeries, uncovered } from "./days.js";
+import { change, findSeries, inPacks, itemOf, pinName, seriesName, setupOf } from "./editions.js";
+import { pinForm, seriesForm } from "./forms.js";
 import { pinCanvas } from "./pin.js";
-import { dropPictures } from "./transfer.js";
+import { appendPin } from "./rarity.js";
+import { drawRemoval } from "./removal.js";
 
 /**
  * @import { Edition, Editions, Series } from "../../../lib/messages.js"
- * @import { Board } from "../../router.js"
  * @import { Trading } from "../trading.js"
  */
 
 const lastNumber = (/** @type {Editions} */ { series }) => Math.max(0, ...series.map(({ number }) => number));
-
-/** The first days of the event without a series. Without dates, the event has only today. @param {Board} board @param {Editions} editions */
-function uncovered({ store }, { series }) {
-	const form = store.get("RulesService/GetRulesForm")?.form;
-	if (!form) return undefined;
-	const today = localInput(store.now()).slice(0, 10);
-	const first = form.firstDay > today ? form.firstDay : today;
-	return firstGap(series, first, form.lastDay || first);
-}
 
 /** @param {Trading} trading @param {number} after the number of the last series that was shown */
 async function addSeries({ board, panels }, after) {
 	const focused = document.activeElement;
 	await change(board, editions => {
 		if (lastNumber(editions) > after) return false;
-		editions.series.push({ number: 0, name: "", firstDay: "", lastDay: "", ...uncovered(board, editions), editions: [] });
+		newSeries(board, editions);
 	});
 	if (document.activeElement !== focused) return; // the organiser has moved on, and may be typing in another panel
 	const added = lastNumber(setupOf(board).editions);
 	panels.open(`series ${added}`, () => seriesForm(board, added));
 }
 
-/** @param {Board} board @param {Series} series */
-async function removeSeries(board, series) {
-	const title = words.removeAsk({ name: seriesName(series) });
-	if (!await confirmDanger({ title, lines: [words.seriesLoss], confirm: words.remove, cancel: common.cancel })) return;
+/** @param {Trading} trading @param {Series} shown */
+async function addPin(trading, shown) {
+	const { board, panels } = trading;
+	const focused = document.activeElement;
+	const added = (/** @type {Editions} */ editions) => findSeries(editions, shown.number).editions.find(pin => !shown.editions.some(({ id }) => id === pin.id));
 	await change(board, editions => {
-		editions.series = editions.series.filter(({ number }) => number !== series.number);
+		if (added(editions)) return false;
+		appendPin(findSeries(editions, shown.number), { name: "", limit: 0 });
 	});
-	announce(words.removed);
-	await dropPictures(board, series.editions);
+	const pin = added(setupOf(board).editions);
+	if (pin && document.activeElement === focused) panels.open(`pin ${pin.id}`, () => pinForm(trading, pin));
 }
 
 /** @param {Edition} pin */
-function describeCopies({ issued, limit }) {
+function describeCopies({ issued, limit, weight }) {
+	if (!weight) return words.withdrawn;
 	if (issued) return limit ? words.issuedOf({ issued, limit }) : words.issued({ n: issued });
 	return limit ? words.copies({ n: limit }) : "";
 }
 
 /** @param {Trading} trading @param {Edition} pin @param {string} position */
 function drawTile(trading, pin, position) {
-	const { panels, pictures } = trading;
+	const { board, panels, pictures } = trading;
 	const key = `pin ${pin.id}`;
 	const open = !!panels.opened(key);
 	const name = pinName(pin);
 	const copies = describeCopies(pin);
 	const ariaLabel = [name, pin.limit && words.rare, copies, position].filter(Boolean).join(", ");
-	return h("li", { key },
-		h("button", { type: "button", ariaLabel, ariaExpanded: String(open), onclick: () => panels.toggle(key, () => pinForm(trading, pin)) },
-			pinCanvas(pin, { pixels: 192, picture: open ? pictures.unsaved(itemOf(pin)) : undefined }),
-			h("span", { className: "edition-caption" }, h("bdi", {}, name), h("span", { className: pin.limit ? "chip rare" : "quiet" }, copies))));
+	const content = [
+		pinCanvas(pin, { pixels: 192, picture: open ? pictures.unsaved(itemOf(pin)) : undefined }),
+		h("span", { className: "edition-caption" }, h("bdi", {}, name), h("span", { className: pin.limit ? "chip rare" : "quiet" }, copies)),
+	];
+	const onclick = () => panels.toggle(key, () => pinForm(trading, pin));
+	return h("li", { key, className: inPacks(pin) ? undefined : "withdrawn" },
+		setupOf(board).finished ? h("div", {}, content) : h("button", { type: "button", ariaLabel, ariaExpanded: String(open), onclick }, content));
 }
 
-/** @param {Board} board @param {Series} series */
-function drawRemove(board, series) {
-	if (series.editions.some(pin => pin.issued)) return h("small", {}, words.seriesKept);
-	return button(words.removeSeries, { className: "danger", run: () => removeSeries(board, series) });
+/** @param {Trading} trading @param {Series} series */
+function drawSeriesPanel(trading, series) {
+	const { board, panels, uploads } = trading;
+	const { number, editions: pins } = series;
+	const panel = panels.opened(`series ${number}`);
+	return panel && h("div", { className: "edition-panel" }, panel.draw(), actions(
+		uploads.drawButton(number, words.addPictures),
+		button(words.addPin, { subject: `pin ${pins.length} of ${number}`, run: () => addPin(trading, series) }),
+		drawRemoval(board, series)));
+}
+
+/** @param {Trading} trading @param {Series} series @param {Edition} pin */
+function drawPinPanel({ board, panels }, series, pin) {
+	const panel = panels.opened(`pin ${pin.id}`);
+	return panel && h("div", { key: pin.id, className: "edition-panel" }, panel.draw(), actions(drawRemoval(board, series, pin)));
 }
 
 /** @param {Trading} trading @param {Series} series */
 function drawSeries(trading, series) {
-	const { board, panels } = trading;
+	const { board, panels, uploads } = trading;
 	const { number, editions: pins } = series;
 	const key = `series ${number}`;
-	const panel = panels.opened(key);
-	const pinPanel = pins.map(pin => panels.opened(`pin ${pin.id}`)).find(Boolean);
+	const editable = !setupOf(board).finished;
+	const editing = editable && !!panels.opened(key);
 	const days = [describeDays(series, lang) || words.everyDay, missesEvent(series, board) && words.outside].filter(Boolean).join(" · ");
 	const toggle = () => panels.toggle(key, () => seriesForm(board, number));
-	return h("section", { key, className: "edition-series" },
+	return h("section", { key, className: "edition-series", ...editable && uploads.dropTarget(number) },
 		h("header", {},
-			h("h3", {}, h("bdi", {}, seriesName(series)), " ", h("small", {}, days)),
-			button(words.edit, { ariaLabel: words.editSeries({ n: number }), ariaExpanded: String(!!panel), run: toggle })),
-		h("div", {}, panel && h("div", { className: "edition-panel" }, panel.draw(), actions(drawRemove(board, series)))),
+			h("h3", {}, h("bdi", {}, seriesName(series)), " ", h("small", {}, pins.some(inPacks) ? days : words.withdrawn)),
+			editable && button(words.edit, { ariaLabel: words.editSeries({ n: number }), ariaExpanded: String(editing), run: toggle })),
+		h("div", {}, editing && drawSeriesPanel(trading, series)),
+		h("div", {}, uploads.drawOutcome(number)),
 		h("ul", { className: "edition-grid" }, pins.map((pin, i) => drawTile(trading, pin, words.position({ series: number, n: i + 1 })))),
-		h("div", {}, pinPanel && h("div", { className: "edition-panel" }, pinPanel.draw())));
+		h("div", {}, editable && pins.map(pin => drawPinPanel(trading, series, pin))));
 }
 
 /** @param {Trading} trading */
-export function seriesCard(trading) {
-	const { board } = trading;
-	const attendees = attendeesForm(board);
-
-	function draw() {
-		const { editions } = setupOf(board);
-		const gap = uncovered(board, editions);
-		const last = lastNumber(editions);
-		const limitsCanChange = expectedAttendees(editions) > 0 && !packPins(editions).some(pin => pin.limit && pin.issued);
-		return card(words.series,
-			h("p", { className: "quiet" }, words.seriesHint),
-			h("div", { role: "status" }, gap && callout("warning", h("p", {}, words.gap({ days: describeDays(gap, lang) })))),
-			limitsCanChange && attendees.draw(),
-			h("div", {}, editions.series.map(series => drawSeries(trading, series))),
-			actions(button(words.addSeries, { subject: `series after ${last}`, run: () => addSeries(trading, last) })));
-	}
-
-	return { draw };
+export function drawSeriesCard(trading) {
+	const { board, uploads } = trading;
+	const { editions, finished } = setupOf(board);
+	const list = h("div", {}, editions.series.map(series => drawSeries(trading, series)));
+	if (finished) return card(words.series, list);
+	const gap = uncovered(board, editions);
+	const last = lastNumber(editions);
+	return card(words.series,
+		h("p", { className: "quiet" }, words.seriesHint),
+		h("div", { role: "status" }, gap && callout("warning", h("p", {}, words.gap({ days: describeDays(gap, lang) })))),
+		list,
+		h("div", { className: "edition-drop stack", ...uploads.dropTarget(0) },
+			actions(
+				uploads.drawButton(0, words.fromPictures),
+				button(words.addSeries, { subject: `series after ${last}`, run: () => addSeries(trading, last) })),
+			h("small", {}, words.dropHint),
+			uploads.drawOutcome(0)));
 }

@@ -5,12 +5,9 @@ import { Resource } from "../../../lib/ui/resource.js";
 import words from "../../../words/board/trading.js";
 import { Editor } from "../../editor.js";
 import { callout, card } from "../../parts.js";
-import { defaultAttendees, pinName, saveTrading, source } from "./editions.js";
+import { defaultAttendees, fewestGuests, pinName, saveTrading, setupOf, source, translate } from "./editions.js";
 import { countIn, countInput } from "./forms.js";
 import { pinCanvas } from "./pin.js";
-
-/** A shorter guest list is probably a trial, and a limit cannot rise later. */
-const fewestGuests = 20;
 
 /** @param {import("../../../lib/messages.js").Edition} pin */
 const drawSample = pin => h("li", { key: pin.id },
@@ -22,7 +19,7 @@ export function startCard(board) {
 	const setup = store.resource(source);
 	const overview = store.resource("OverviewService/GetOverview");
 	const poster = store.resource("PosterService/GetPoster");
-	const defaults = new Resource(() => api.call(source, { attendees: defaultAttendees }));
+	const defaults = new Resource(() => api.call(source, { attendees: defaultAttendees, draw: "DRAW_PACED" }));
 	const editor = new Editor(board, {
 		name: "trading-start",
 		labels: { attendees: words.attendees },
@@ -33,9 +30,14 @@ export function startCard(board) {
 			return { version: "", values: { attendees: String(expected >= fewestGuests ? expected : defaultAttendees) } };
 		},
 		async save(values) {
-			const { adopted, version, editions } = await api.call(source, { attendees: countIn(values, "attendees") });
-			if (adopted) await setup.refresh();
-			else await saveTrading(board, { version, editions: { ...editions, on: true } });
+			const request = /** @type {const} */ ({ attendees: countIn(values, "attendees"), draw: "DRAW_PACED" });
+			try {
+				const { adopted, version, editions } = await api.call(source, request);
+				if (adopted) await setup.refresh();
+				else await saveTrading(board, { ...request, version, editions: { ...editions, series: [], on: true } });
+			} catch (error) {
+				throw translate(error, setupOf(board).editions);
+			}
 		},
 	});
 
