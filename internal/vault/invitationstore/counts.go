@@ -23,6 +23,12 @@ func Counts(v *vault.Vault) (invited, joined int, err error) {
 	return int(counts.GetInvited()), int(counts.GetJoined()), err
 }
 
+// Invited returns the number of invitations that are neither removed nor cancelled. Unlike [Counts], it does not decode them all.
+func Invited(v *vault.Vault) (n int) {
+	v.Read(func(view vault.View) { n = invited(view) })
+	return n
+}
+
 func readCounts(v *vault.Vault) (counts *vaultv1.InvitationCounts, err error) {
 	counts = &vaultv1.InvitationCounts{}
 	v.Read(func(view vault.View) {

@@ -52,10 +52,7 @@ func (e event) FriendsPerCollectible() int { return e.Medals().Gold / (len(e.Col
 func (e event) GuestPins() int { return min(max(2*e.Size, e.Size+100), maxSize) }
 
 // rareCopies returns the limit of each rare pin in the default series.
-func (e event) rareCopies() uint32 {
-	series := rules.DefaultSeries(1, uint32(e.Size), 0, 0)
-	return series[len(series)-1].Limit
-}
+func (e event) rareCopies() uint32 { return rules.DefaultLimit(uint32(e.Size)) }
 
 // FirstDay returns "" if the dates have no limit.
 func (e event) FirstDay() string { return formatDay(e.Days.first) }

@@ -165,7 +165,7 @@ Pass the "board" link that it prints on to the organiser, who does everything el
 	domainAdvice    = "Before you start, point the DNS name %s at this machine, and open ports 80 and 443 (docs/operations/tls.md).\n"
 	proxyAdvice     = "Have your proxy forward %s to http://127.0.0.1:7480 (docs/operations/proxy.md).\n"
 	localAdvice     = "Only this machine can open localhost. Set your real address in %s before you print invitations.\n"
-	sizeAdvice      = "If you expect more than %d attendees, raise PINFOLD_TRADING in %s now. A rare pin's limit cannot rise once a copy exists.\n"
+	sizeAdvice      = "If you expect more than %d attendees, import the guest list or raise PINFOLD_TRADING in %s. The first rare pin fixes the limits.\n"
 	rehearsalAdvice = "Taps count only from %s. To rehearse today, create a second event with: pinfold init rehearsal --no-input\n"
 )
 

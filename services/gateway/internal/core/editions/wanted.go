@@ -19,6 +19,9 @@ type Event struct {
 	Finished  bool
 }
 
+// Closed reports whether the event has closed. Its pacing then stays as it is.
+func (ev Event) Closed() bool { return ev.Rules.Closes != 0 && ev.Rules.Closes <= ev.Now }
+
 // LimitsFixed reports whether a limited copy exists.
 func (c *Catalogue) LimitsFixed() bool {
 	return slices.ContainsFunc(c.List, func(e fact.Edition) bool { return e.Limit != 0 && c.Issued[uint32(e.ID)] > 0 })
@@ -66,7 +69,7 @@ func (c *Catalogue) complete(list []fact.Edition, ev Event) fact.Editions {
 
 func (c *Catalogue) wantedPacing(ev Event) fact.Pacing {
 	switch {
-	case !c.Pacing.On(), ev.Rules.Closes != 0 && ev.Rules.Closes <= ev.Now: // closing early must not count as a change of odds
+	case !c.Pacing.On(), ev.Closed(): // closing early must not count as a change of odds
 		return c.Pacing
 	case c.LimitsFixed():
 		return rules.PacingFor(ev.Rules, c.Pacing.Attendees)

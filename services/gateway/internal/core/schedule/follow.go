@@ -24,11 +24,8 @@ func (m *Mover) Snapshot(ctx context.Context) (c *editions.Catalogue, ev edition
 	if ev.Expected, err = m.Editions.Expected(ctx, c); err != nil {
 		return nil, ev, err
 	}
-	guests, _, err := invitationstore.Counts(m.Vault)
-	if err != nil {
-		return nil, ev, rpcerr.FromVault(err)
-	}
-	ev.Now, ev.Guests, ev.Pictures, ev.Uploaders = m.Now(), uint32(guests), m.Brand.Event().EditionPictures, map[uint32]string{}
+	ev.Now, ev.Guests = m.Now(), uint32(invitationstore.Invited(m.Vault))
+	ev.Pictures, ev.Uploaders = m.Brand.Event().EditionPictures, map[uint32]string{}
 	for _, item := range m.Brand.Describe().GetItems() {
 		if id := brand.Item(item.GetName()).Edition(); id != 0 {
 			ev.Uploaders[id] = item.GetOperator()

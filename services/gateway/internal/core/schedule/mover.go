@@ -183,7 +183,8 @@ func (m *Mover) moveEditions(ctx context.Context, move *vaultv1.ScheduleMove, in
 	}
 	return m.changeEditions(ctx, operator, func(c *editions.Catalogue, ev editions.Event) fact.Editions {
 		// A later adoption has completed or replaced the move, unless its pacing still has the old first day.
-		if uint64(c.Adopted) > move.GetHead() && (!c.Pacing.On() || c.Pacing.First != before.First) {
+		unmoved := c.Pacing.On() && c.Pacing.First == before.First && !ev.Closed()
+		if uint64(c.Adopted) > move.GetHead() && !unmoved {
 			return c.Editions
 		}
 		return c.FollowDates(before, ev)

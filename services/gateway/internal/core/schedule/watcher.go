@@ -44,6 +44,8 @@ func (w *watcher) poll(ctx context.Context) error {
 
 // read updates w.seen. It returns false if the editions follow nothing, or during an outage, which other jobs report.
 func (w *watcher) read(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, rewardsTimeout)
+	defer cancel()
 	c, err := w.Editions.Current(ctx)
 	if err != nil || !c.Hashed() {
 		return false
@@ -53,10 +55,7 @@ func (w *watcher) read(ctx context.Context) bool {
 		revision = max(view.LastRevision(invitationstore.Prefix), view.LastRevision(codestore.Prefix))
 	})
 	if revision != w.counted && !c.LimitsFixed() {
-		if w.seen.guests, _, err = invitationstore.Counts(w.Vault); err != nil {
-			return false
-		}
-		w.counted = revision
+		w.seen.guests, w.counted = invitationstore.Invited(w.Vault), revision
 	}
 	w.seen.editions, w.seen.settings = c.Adopted, settingstore.Revision(w.Vault)
 	return w.Barrier.Check(ctx, func(r kv.Reader) error {

@@ -35,17 +35,21 @@ func (d *draft) design(form *gatewayv1.Edition, e fact.Edition) enamel.Design {
 
 // defaultDesign returns the parts that an edition gets unless its form has them. For an added edition, each try gives other parts.
 func (d *draft) defaultDesign(e fact.Edition, try int) enamel.Design {
+	standard := enamel.ForEdition
+	if d.hashed {
+		standard = enamel.ForPacedEdition
+	}
 	switch {
-	case !d.hashed:
-		return enamel.ForEdition(uint32(e.ID))
+	case !d.hashed && d.draw == gatewayv1.Draw_DRAW_UNSPECIFIED:
+		return standard(uint32(e.ID))
 	case d.inForce.Has(e.ID):
 		return d.inForce.Design(e.ID)
 	case e.ID < enamel.FirstCustomEdition:
-		return enamel.ForPacedEdition(uint32(e.ID))
+		return standard(uint32(e.ID))
 	}
-	look := enamel.ForPacedEdition(uint32(e.ID))
+	look := standard(uint32(e.ID))
 	if e.Series != 0 {
-		look = enamel.ForPacedEdition(100*e.Series + 1)
+		look = standard(100*e.Series + 1)
 	}
 	look.Palette, look.Motif = "", ""
 	return look.Complete(fmt.Sprint(e.ID, try))

@@ -38,6 +38,7 @@ type draft struct {
 	err    error
 
 	inForce    *editions.Catalogue
+	draw       gatewayv1.Draw
 	shownLimit uint32                 // the default limit that the form showed
 	fixed      bool                   // a limited copy exists
 	hashed     bool                   // the log will record the editions' appearance
@@ -53,7 +54,8 @@ func newDraft(c *editions.Catalogue, ev editions.Event, req *gatewayv1.SaveTradi
 			LastSeries: c.Labels.GetLastSeries(), LastEdition: max(c.Labels.GetLastEdition(), enamel.FirstCustomEdition-1),
 			Attendees: ev.Expected,
 		},
-		inForce: c, shownLimit: shownLimit, fixed: c.LimitsFixed(), hashed: paced || c.Hashed(), designs: map[enamel.Design]bool{},
+		inForce: c, draw: req.GetDraw(), shownLimit: shownLimit, fixed: c.LimitsFixed(), hashed: paced || c.Hashed(),
+		designs: map[enamel.Design]bool{},
 	}
 	count := len(form.GetPlaces())
 	for _, s := range form.GetSeries() {
@@ -86,13 +88,13 @@ func newDraft(c *editions.Catalogue, ev editions.Event, req *gatewayv1.SaveTradi
 		d.pace(ev, req)
 	}
 	attendees := req.GetAttendees()
-	if req.GetDraw() == gatewayv1.Draw_DRAW_PACED {
+	if d.draw == gatewayv1.Draw_DRAW_PACED {
 		attendees = d.rules.Pacing.Attendees
 	}
 	for _, s := range form.GetSeries() {
 		d.addSeries(s, attendees)
 	}
-	if req.GetDraw() != gatewayv1.Draw_DRAW_UNSPECIFIED {
+	if d.draw != gatewayv1.Draw_DRAW_UNSPECIFIED {
 		d.withdrawOmitted()
 	}
 	for _, place := range form.GetPlaces() {
@@ -112,24 +114,24 @@ func newDraft(c *editions.Catalogue, ev editions.Event, req *gatewayv1.SaveTradi
 	if d.err != nil {
 		return nil, d.err
 	}
-	return d, d.finish(ev, req.GetDraw())
+	return d, d.finish(ev)
 }
 
 // finish adds the automatic values to the rules, and checks for twins.
-func (d *draft) finish(ev editions.Event, draw gatewayv1.Draw) error {
+func (d *draft) finish(ev editions.Event) error {
 	next := editions.Catalogue{Editions: d.rules, Labels: d.labels.Build(), Issued: d.inForce.Issued}
 	list := next.WithAppearance(ev.Pictures)
 	if d.hashed {
 		next.List, ev.Expected = list, d.labels.Attendees
 		d.rules = next.Wanted(ev)
 	}
-	switch draw {
+	switch d.draw {
 	case gatewayv1.Draw_DRAW_UNSPECIFIED:
 		return nil
 	case gatewayv1.Draw_DRAW_WEIGHTED, gatewayv1.Draw_DRAW_PACED:
 		return editions.CheckTwins(d.inForce.WithAppearance(ev.Pictures), list)
 	}
-	return serve.Malformed("draw", fmt.Errorf("%d: want DRAW_WEIGHTED or DRAW_PACED", draw))
+	return serve.Malformed("draw", fmt.Errorf("%d: want DRAW_WEIGHTED or DRAW_PACED", d.draw))
 }
 
 func (d *draft) fail(field string, edition uint32, format string, args ...any) {
