@@ -7,7 +7,8 @@
 
 /**
  * @typedef {{ number: number, name?: string, organisation?: string, medal?: string, background?: string, friends?: number,
- *     design?: import("../lib/enamel.js").Design, team?: string }} Person
+ *     design?: import("../lib/enamel.js").Design, team?: string,
+ *     wornDesign?: import("../lib/enamel.js").Design, wornEdition?: number }} Person
  * @typedef {{ a: number, b: number, time?: string | number }} Friendship by the numbers of both; time in ms since 1970
  */
 

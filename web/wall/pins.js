@@ -14,8 +14,9 @@ export const medalRank = ({ medal }) => MEDALS.findIndex(one => one === medal);
 /** A pin with a star, for someone who does not show their own. The seed chooses its colours. @param {number} seed @returns {Pin} */
 export const starPin = seed => ({ team: { id: `star ${seed % 24}`, name: "" } });
 
-/** A person's own pin with the ribbon of their medal, or else a plain pin with their background. @param {Person} person @returns {Pin} */
-export function pinOf({ number, design, background, medal }) {
+/** A person's worn trading pin, their own pin with its ribbon, or a plain pin with their background. @param {Person} person @returns {Pin} */
+export function pinOf({ number, design, background, medal, wornDesign, wornEdition }) {
+	if (design && wornDesign) return { design: wornDesign, edition: wornEdition };
 	if (design) return { design: { ...design, ribbon: medal } };
 	if (background || medal) return { design: { shape: "circle", metal: "silver", palette: "sapphire", pattern: "plain", motif: "trophy", background, ribbon: medal } };
 	return starPin(number);

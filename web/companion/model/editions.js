@@ -9,7 +9,8 @@ import { includesTrade } from "./tried.js";
  *
  * An edition with its series, which a place pin lacks, and the numbers of the wearer's copies in ascending order.
  * It is withdrawn if it was taken out of the packs, or if the event closes before its first day.
- * @typedef {Edition & { series?: Series, numbers: number[], when: "past" | "now" | "future", withdrawn: boolean }} Entry
+ * @typedef {Edition & { series?: Series, numbers: number[], when: "past" | "now" | "future", withdrawn: boolean } & Choices} Entry
+ * @typedef {{ worn?: number, forTrade?: number }} Choices the numbers of the copies that the wearer wears, and has marked as for trade
  * @typedef {{ series?: Series, entries: Entry[], needed: Entry[] }} Page a series or the places, with the pins that complete it
  * @typedef {{ give: Entry, get: Entry }} Swap
  */
@@ -36,6 +37,10 @@ export function entriesOf({ editions, games, holdings }) {
 		entries.set(place.id, { ...place, numbers: [], when: whenOf(place, holdings.day), withdrawn: place.firstDay > lastDay });
 	}
 	for (const { edition, number } of holdings.copies) entries.get(edition)?.numbers.push(number);
+	for (const entry of entries.values()) {
+		entry.worn = holdings.worn?.edition === entry.id ? holdings.worn.number : undefined;
+		entry.forTrade = holdings.forTrade?.find(({ edition }) => edition === entry.id)?.number; // older holdings lack the list
+	}
 	return entries;
 }
 
@@ -76,8 +81,11 @@ export function albumPages(entries) {
 	};
 }
 
-/** The copy that the wearer gives. It is always the highest, so two offers cannot take an edition's last two copies. @param {Entry} entry */
-export const copyToGive = ({ id, numbers }) => ({ edition: id, number: numbers.at(-1) ?? 0 });
+/** @param {Entry} entry */
+export const unwornCount = ({ numbers, worn }) => numbers.length - (worn ? 1 : 0);
+
+/** The copy that the wearer offers. It is the highest unworn one, so two offers cannot take an edition's last two copies. @param {Entry} entry */
+export const copyToGive = ({ id, numbers, worn }) => ({ edition: id, number: numbers.findLast(number => number !== worn) ?? worn ?? 0 });
 
 /**
  * Returns the best swap in which both people give a spare and get a pin that they lack. It prefers pins of equal rarity, then a rare pin or
@@ -88,9 +96,9 @@ export const copyToGive = ({ id, numbers }) => ({ edition: id, number: numbers.a
  */
 export function bestSwap(entries, { wearer, has, lacks, tried = [] }, wanted) {
 	const gets = has.flatMap(id => entries.get(id) ?? []).filter(entry => !isOwned(entry) && (!wanted || entry.id === wanted));
-	const gives = lacks.flatMap(id => entries.get(id) ?? []).filter(entry => entry.numbers.length > 1);
+	const gives = lacks.flatMap(id => entries.get(id) ?? []).filter(entry => entry.numbers.length > 1 || entry.forTrade);
 	const score = (/** @type {Swap} */ { give, get }) =>
-		(!give.limit === !get.limit ? 400 : 0) + (get.limit ? 200 : 0) + (get.when === "past" ? 100 : 0) + Math.min(give.numbers.length, 99);
+		(!give.limit === !get.limit ? 400 : 0) + (get.limit ? 200 : 0) + (get.when === "past" ? 100 : 0) + Math.min(unwornCount(give), 99);
 	return gets.flatMap(get => gives.filter(give => get.limit || !give.limit).map(give => ({ give, get })))
 		.filter(({ give, get }) => !includesTrade(tried, { friend: wearer, give: give.id, get: get.id }))
 		.sort((a, b) => score(b) - score(a)).at(0);

@@ -208,6 +208,24 @@ export class Trading {
 		await this.#streamShows(() => this.offers.every(offer => offer.id !== id));
 	}
 
+	/** The number of the copy that accepting an offer would give, as the server chooses it. @param {TradeOffer} offer */
+	numberInReturn({ sender, wanted }) {
+		const crossed = this.offers.find(({ recipient, copy }) => recipient === sender && copy?.edition === wanted);
+		return crossed?.copy?.number ?? this.entries.get(wanted)?.numbers.at(-1);
+	}
+
+	/** @param {Copy} [copy] absent to take the worn pin off */
+	async wear(copy) {
+		await this.#app.call("ParticipantService/WearCopy", { copy });
+		await this.#streamShows(() => this.#store.state.holdings?.worn?.edition === copy?.edition);
+	}
+
+	/** @param {Copy} copy @param {boolean} forTrade */
+	async markForTrade(copy, forTrade) {
+		await this.#app.call("ParticipantService/MarkForTrade", { copy, forTrade });
+		await this.#streamShows(() => !!this.entries.get(copy.edition)?.forTrade === forTrade);
+	}
+
 	/** Keeps a pressed button busy until the screen shows its result. @param {() => boolean} condition */
 	async #streamShows(condition) {
 		const shown = new AbortController(), check = () => { if (condition()) shown.abort(); };
@@ -252,7 +270,7 @@ export class Trading {
 		if (this.barred) return;
 		if (!this.#app.online) return this.#requested.clear();
 		const last = this.#requested.get(friend);
-		const basis = JSON.stringify([this.#store.state.holdings?.copies, this.#store.state.holdings?.day, this.#store.friends.length]);
+		const basis = JSON.stringify([this.#store.state.holdings?.copies, this.#store.state.holdings?.forTrade, this.#store.state.holdings?.day, this.#store.friends.length]);
 		if (last?.basis === basis && Math.abs(Date.now() - last.atMs) < maxAgeMs[opened ? "opened" : "shown"]) return;
 		this.#requested.set(friend, { atMs: Date.now(), basis });
 		const spares = this.#spares.get(friend) ?? new Resource(() => this.#app.call("TradingService/ListSpares", { friend }));

@@ -18,7 +18,7 @@ import { download, downloadHelp } from "./download.js";
 import { drawProof } from "./proof.js";
 import { recapLink } from "./schedule.js";
 import { actionButton, failure } from "./screen.js";
-import { ribbonOf, wear, wearStatus, wornDesign } from "./wearing.js";
+import { ribbonOf, shownPin, wear, wearStatus } from "./wearing.js";
 
 /**
  * @import { GetAwardsResponse } from "../../lib/messages.js"
@@ -94,7 +94,7 @@ function drawBackground(visit, background, held) {
 	if (!held.has(background) || visit.finished) return h("li", { key: background }, content);
 	return h("li", { key: background }, button(content, {
 		value: background,
-		ariaPressed: String(background === wornDesign(visit)?.background),
+		ariaPressed: String(background === shownPin(visit).design?.background),
 		subject: background,
 		run: () => wear(visit, { background }),
 	}));
@@ -112,7 +112,7 @@ function drawGallery(visit, { backgrounds }) {
 
 /** Says that the chosen background is in use or waits for a connection, or returns "". @param {Visit} visit */
 export function backgroundStatus(visit) {
-	const worn = wornDesign(visit)?.background;
+	const worn = shownPin(visit).design?.background;
 	const state = wearStatus(visit);
 	if (state === "waiting") return words.waiting;
 	return state === "saved" && worn ? words.chosen({ name: collectibleName(worn) }) : "";

@@ -143,6 +143,22 @@ export async function placePin(pen, pin, { x, y, size, tilt }) {
 	pen.restore();
 }
 
+/**
+ * Draws the plate with a worn copy's number on the lower edge of its pin.
+ * @param {Pen} pen @param {string} serial @param {{ x: number, y: number, size: number }} place of the pin @param {string} [plate] its colour
+ */
+export function drawSerial(pen, serial, { x, y, size }, plate = gold) {
+	if (!serial) return;
+	const height = Math.max(size / 8, 16);
+	const label = fit(pen, `\u2066${serial}\u2069`, { size: 0.75 * height, weight: 700, width: size - height, colour: "#000" });
+	const width = label.width + 0.7 * height;
+	const left = x - width / 2;
+	const top = y + size / 2 - height - 2;
+	fillShape(pen, "#000", path => path.roundRect(left - 1.5, top - 1.5, width + 3, height + 3, height / 4 + 1.5));
+	fillShape(pen, plate, path => path.roundRect(left, top, width, height, height / 4));
+	label.draw(x, top + height / 2);
+}
+
 /** Draws a background in a round metal rim. @param {Pen} pen @param {import("../../lib/enamel-paint.js").Picture} picture @param {number} x @param {number} y @param {number} size */
 export function drawToken(pen, picture, x, y, size) {
 	const rim = pen.createLinearGradient(x - size / 2, y - size / 2, x + size / 2, y + size / 2), radius = size / 2 - 4;

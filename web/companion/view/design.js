@@ -9,11 +9,12 @@ import { Resource } from "../../lib/ui/resource.js";
 import companionWords from "../../words/companion.js";
 import words from "../../words/design.js";
 import partWords from "../../words/parts.js";
+import tradeWords from "../../words/trading.js";
 import { setDesign } from "../model/outbox.js";
 import { allMedals, medalName } from "./awards.js";
 import { actionMenu, problem } from "./screen.js";
 import { wearLink } from "./wear.js";
-import { ribbonOf, wear, wearStatus, wornDesign } from "./wearing.js";
+import { ownCopy, ribbonOf, wear, wearStatus, wornDesign } from "./wearing.js";
 
 /**
  * @import { Parts } from "../../lib/enamel.js"
@@ -137,6 +138,8 @@ export function design(visit) {
 	function statusText() {
 		const refused = refusal();
 		if (refused) return refused.reason === "NOT_EARNED" ? words.notEarned : words.refusedPin;
+		const copy = ownCopy(visit);
+		if (copy) return tradeWords.wornInstead({ name: `\u2068${copy.name}\u2069` });
 		if (catalogue.value && !has(completeDesign(catalogue.value, wornDesign(visit), app.wearer), draft)) return words.notWorn;
 		const state = wearStatus(visit);
 		if (state === "waiting") return words.wornOffline;

@@ -9,6 +9,7 @@ import { teamOf } from "../model/album.js";
 import { report, reportLabel } from "./complaint.js";
 import { contacts, met, nameOf } from "./contact.js";
 import { noPin } from "./likeness.js";
+import { friendPin, serialPlate, wornCopy } from "./worn-copy.js";
 
 /**
  * @import { Friend } from "../../lib/messages.js"
@@ -17,13 +18,13 @@ import { noPin } from "./likeness.js";
  * @typedef {{ together: boolean }} Occasion together means that the two have just met or scanned each other
  */
 
-/** @param {Friend} friend */
-export const pinOf = ({ design, wearer, erased }) => erased ? noPin() : pinImage({ design, wearer });
+/** @param {Visit} visit @param {Friend} friend */
+export const pinOf = (visit, friend) => friend.erased ? noPin() : pinImage(friendPin(visit, friend));
 
-/** A friend's pin, with their team's pin at its edge. @param {Friend} friend */
-export function pinsOf(friend) {
+/** A friend's pin, with their team's pin at its edge. @param {Visit} visit @param {Friend} friend */
+export function pinsOf(visit, friend) {
 	const team = teamOf(friend);
-	return h("span", { className: "pins" }, pinOf(friend), team && pinImage({ team }));
+	return h("span", { className: "pins" }, serialPlate(wornCopy(visit, friend.worn)), pinOf(visit, friend), team && pinImage({ team }));
 }
 
 /**

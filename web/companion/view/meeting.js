@@ -1,7 +1,6 @@
 /** The card below the QR code that shows whom the wearer has just met or scanned. */
 
 import { h } from "../../lib/ui/draw.js";
-import { pinImage } from "../../lib/ui/pins.js";
 import companionWords from "../../words/companion.js";
 import friendWords from "../../words/friends.js";
 import meetingWords from "../../words/meeting.js";
@@ -10,7 +9,7 @@ import { recentlyMet } from "../model/sync.js";
 import { findPerson, idOf, isWaiting } from "../model/waiting.js";
 import { hasLeft, nameOf, saveButton } from "./contact.js";
 import { downloadHelp } from "./download.js";
-import { pinsOf, sharedContacts } from "./friend.js";
+import { pinOf, pinsOf, sharedContacts } from "./friend.js";
 import { noteField } from "./note.js";
 import { actionMenu, find } from "./screen.js";
 import { nextStep } from "./trade-home.js";
@@ -76,7 +75,7 @@ function drawFriend(visit, friend, recent) {
 	const others = recent.flatMap(other => isWaiting(other) || other.erased || other.wearer === friend.wearer ? [] : [other]);
 	return [
 		h("div", { className: "person" },
-			h("div", { className: "arrival" }, others.slice(0, 2).map(({ design, wearer }) => pinImage({ design, wearer })), pinsOf(friend)),
+			h("div", { className: "arrival" }, others.slice(0, 2).map(other => pinOf(visit, other)), pinsOf(visit, friend)),
 			h("div", {},
 				h("div", { className: "eyebrow" }, h("h2", {}, title), " ", h("span", {}, words.pinNumber({ n: number }))),
 				h("strong", {}, h("bdi", {}, nameOf(friend))),

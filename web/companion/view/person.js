@@ -33,7 +33,7 @@ export function personHead(visit, person) {
 	const organisation = person.card?.organisation;
 	const when = [isWaiting(person) && waitingLabel(visit, person), met(person)].filter(Boolean).join(" · ");
 	return [
-		isWaiting(person) ? h("span", { className: "pins" }, emptyPin(person)) : pinsOf(person),
+		isWaiting(person) ? h("span", { className: "pins" }, emptyPin(person)) : pinsOf(visit, person),
 		h("div", {},
 			h("strong", {}, h("bdi", {}, shownName(person))),
 			organisation && h("span", {}, h("bdi", {}, organisation)),

@@ -10,6 +10,7 @@ import { pinOf } from "./friend.js";
 import { openPerson } from "./person.js";
 import { openSheet } from "./sheet.js";
 import { emptyPin, waitingLabel, waitingName } from "./waiting.js";
+import { wornCopy } from "./worn-copy.js";
 
 /**
  * @import { Friend } from "../../lib/messages.js"
@@ -28,9 +29,10 @@ const tile = ({ key, className, pin, name, detail, onclick }) => h("li", { key, 
 
 /** @param {Visit} visit @param {Friend} friend */
 function friendTile(visit, friend) {
-	if (!friendTiles.has(friend)) {
+	if (!friendTiles.has(friend) || friend.worn) { // a worn pin also depends on the editions
 		const key = idOf(friend);
-		friendTiles.set(friend, tile({ key, pin: pinOf(friend), name: nameOf(friend), onclick: () => openPerson(visit, key) }));
+		const detail = wornCopy(visit, friend.worn)?.number;
+		friendTiles.set(friend, tile({ key, pin: pinOf(visit, friend), name: nameOf(friend), detail, onclick: () => openPerson(visit, key) }));
 	}
 	return friendTiles.get(friend);
 }

@@ -25,7 +25,8 @@ import { actionButton } from "./screen.js";
 import { suggestion } from "./suggestions.js";
 import { pinSwap } from "./swap.js";
 import { offersLine } from "./trade-home.js";
-import { wornDesign } from "./wearing.js";
+import { ownPinImage } from "./wearing.js";
+import { friendPin } from "./worn-copy.js";
 
 /**
  * @import { Child } from "../../lib/ui/draw.js"
@@ -56,7 +57,8 @@ function drawNextAwards({ friends = 0, nextBackground: next, nextMedal, threshol
 }
 
 /** The number of pins and the newest ones, with empty places for the first few. @param {Visit} visit */
-function drawShelf({ store }) {
+function drawShelf(visit) {
+	const { store } = visit;
 	const count = store.state.face?.friends ?? store.friends.length;
 	const { teams, collected } = albumOf(store);
 	const newest = store.friends.filter(friend => !friend.erased).slice(0, shelfLength);
@@ -64,7 +66,7 @@ function drawShelf({ store }) {
 		h("data", { value: String(count) }, count ? words.pins({ n: count }) : words.noPins),
 		h("small", {}, teams.length > 0 && words.teamCount({ n: collected.length, all: teams.length })),
 		h("span", { className: "slots" },
-			newest.map(({ design, wearer }) => withProps(pinImage({ design, wearer }), { key: wearer })),
+			newest.map(friend => withProps(pinImage(friendPin(visit, friend)), { key: friend.wearer })),
 			Array.from({ length: shelfLength - newest.length }, () => h("i"))));
 }
 
@@ -81,7 +83,7 @@ function drawPinLink(visit, swap) {
 	const refused = visit.outbox.get(setDesign)?.refused;
 	const label = refused ? words.notSaved : words.editPin;
 	return h("a", { href: "#design", className: "my-pin", ariaLabel: `${label}: ${words.myPin}` },
-		swap.draw(pinImage({ design: wornDesign(visit), wearer: visit.app.wearer ?? "" })),
+		swap.draw(ownPinImage(visit)),
 		h("span", { className: refused && "danger" }, label));
 }
 

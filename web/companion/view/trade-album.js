@@ -10,6 +10,7 @@ import { albumPages, bestSwap, isComplete, isOwned } from "../model/editions.js"
 import { bar } from "./bar.js";
 import { openSheet } from "./sheet.js";
 import { certificateButtons } from "./trade-certificate.js";
+import { copyChoices } from "./trade-choices.js";
 import { doneCard, freeFriends, holderCard, offerCard, otherParty, suggestionCard, tradeCards } from "./trade-offers.js";
 import { chip, daysText, friendOf, numberText, pageName, pinName, pinPicture } from "./trade-pin.js";
 import { canTrade, poolText, scarcity, sourceText } from "./trade-supply.js";
@@ -78,6 +79,7 @@ const openPin = (visit, id) => openSheet(visit, () => {
 		name: pinName(entry),
 		content: [
 			drawPortrait(visit, entry),
+			copyChoices(visit, entry),
 			h("p", { className: "status" }, advice(visit, entry)),
 			tradeCards({ visit, cards: visit.finished ? [] : cardsAbout(visit, entry) }),
 			certificateButtons({ visit, entry }),
@@ -88,7 +90,10 @@ const openPin = (visit, id) => openSheet(visit, () => {
 /** A tile's class, and the line below its name. @param {Visit} visit @param {Entry} entry */
 function tileState(visit, entry) {
 	const { limit, numbers, series } = entry;
-	if (isOwned(entry)) return { className: "owned", detail: limit ? numberText(entry, numbers[0]) : "" };
+	if (isOwned(entry)) {
+		const facts = [limit > 0 && numberText(entry, numbers[0]), entry.worn && words.worn, entry.forTrade && canTrade(visit) && words.forTrade];
+		return { className: "owned", detail: facts.filter(Boolean).join(" · ") };
+	}
 	if (holdersOf(visit, entry).length > 0) return { className: "locked available", detail: words.friendHas };
 	if (limit) return { className: "locked", detail: scarcity(visit, entry) };
 	return { className: "locked", detail: series ? "" : openDays(visit, entry) };

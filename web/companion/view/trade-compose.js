@@ -5,7 +5,7 @@ import { confirmDanger } from "../../lib/ui/dialog.js";
 import { h } from "../../lib/ui/draw.js";
 import common from "../../words/companion.js";
 import words from "../../words/trading.js";
-import { albumPages, isOwned } from "../model/editions.js";
+import { albumPages, isOwned, unwornCount } from "../model/editions.js";
 import { actionMenu } from "./screen.js";
 import { openSheet } from "./sheet.js";
 import { drawTerms, friendName, getting, giving, naming, namingText, pageName, pinName, pinPicture, subjectOf } from "./trade-pin.js";
@@ -21,7 +21,9 @@ import { drawTerms, friendName, getting, giving, naming, namingText, pageName, p
 export async function mayGive({ trading }, edition, offer) {
 	const entry = trading.entries.get(edition);
 	if (!entry || !trading.isLastCopy(entry, offer)) return true;
+	if (entry.forTrade && !entry.worn) return true; // they have already decided
 	const lines = [words.lastMeans({ name: `\u2068${pinName(entry)}\u2069` })];
+	if (entry.worn) lines.push(words.wornLeaves);
 	return confirmDanger({ title: words.lastAsk, lines, confirm: words.giveAway, cancel: common.no });
 }
 
@@ -64,10 +66,10 @@ function pinChoice(chosen, { name, options, useful, legend }) {
 /** Sorts these editions before the others. @param {number[]} ids @returns {(a: Entry, b: Entry) => number} */
 const preferring = ids => (a, b) => Number(ids.includes(b.id)) - Number(ids.includes(a.id));
 
-/** The wearer's pins: first those that the friend lacks, then common ones, then those with most copies. @param {Visit} visit @param {string} friend */
+/** The wearer's pins: first those that the friend lacks, then common ones, then those with most to spare. @param {Visit} visit @param {string} friend */
 function pinsToGive({ trading }, friend) {
 	const byNeed = preferring(trading.sparesOf(friend)?.lacks ?? []);
-	return trading.owned.sort((a, b) => byNeed(a, b) || Math.sign(a.limit) - Math.sign(b.limit) || b.numbers.length - a.numbers.length);
+	return trading.owned.sort((a, b) => byNeed(a, b) || Math.sign(a.limit) - Math.sign(b.limit) || unwornCount(b) - unwornCount(a));
 }
 
 /** @param {Visit} visit @param {{ friend: string, chosen: Chosen, close: () => void }} form */

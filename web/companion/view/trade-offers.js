@@ -10,6 +10,7 @@ import { bestSwap, isOwned } from "../model/editions.js";
 import { failure } from "./screen.js";
 import { compose, mayGive, sendOffer } from "./trade-compose.js";
 import { drawTerms, friendName, friendOf, getting, giving, naming, namingText, subjectOf } from "./trade-pin.js";
+import { friendPin } from "./worn-copy.js";
 
 /**
  * @import { Copy, Spares, TradeOffer } from "../../lib/messages.js"
@@ -83,7 +84,7 @@ function receivedCard(visit, offer) {
 	const { id, copy } = offer;
 	const wanted = trading.entries.get(offer.wanted);
 	const possible = !offer.wanted || !!wanted && isOwned(wanted);
-	const terms = { give: giving(wanted), get: getting(trading.entries.get(copy?.edition ?? 0), copy?.number) };
+	const terms = { give: giving(wanted, trading.numberInReturn(offer)), get: getting(trading.entries.get(copy?.edition ?? 0), copy?.number) };
 	const subject = `${id} ${subjectOf(terms)}`;
 	const decline = { text: words.decline, className: "decline", subject, run: () => trading.answer(offer, false) };
 	const accept = { text: common.accept, className: "act accept", subject, run: () => acceptOffer(visit, offer) };
@@ -136,7 +137,7 @@ function drawCard(visit, card, action) {
 	const drawControl = ({ text, ...options }) =>
 		button(text, { ...options, action, key: options.className, ariaLabel: `${text}: ${namingText(sentence, name)}` });
 	return h("li", { key: cardKey(card), className: `panel ${kind}` },
-		h("h2", {}, friend && pinImage({ design: friend.design, wearer }), naming(sentence, name)),
+		h("h2", {}, friend && pinImage(friendPin(visit, friend)), naming(sentence, name)),
 		terms && drawTerms(terms),
 		note && h("small", {}, note),
 		controls && h("menu", {}, controls.map(drawControl)));

@@ -9,6 +9,7 @@ import words from "../../words/trading.js";
 import { copyToGive, isOwned } from "../model/editions.js";
 
 /**
+ * @import { Edition } from "../../lib/messages.js"
  * @import { Child } from "../../lib/ui/draw.js"
  * @import { Entry } from "../model/editions.js"
  * @import { Visit } from "../model/visit.js"
@@ -19,13 +20,13 @@ const motifNames = partWords.motifs;
 /** A local day has no zone, and Date reads it as UTC. */
 const dayFormat = new Intl.DateTimeFormat(locale, { weekday: "short", day: "numeric", month: "short", timeZone: "UTC" });
 
-/** @param {Entry} entry */
+/** @param {Edition} edition */
 export const pinName = ({ name, design }) => name || motifNames[design?.motif ?? ""] || words.title;
 
 /** @param {Entry["series"]} series absent for the places */
 export const pageName = series => !series ? words.places : series.name || words.series({ n: series.number });
 
-/** @param {Entry} entry @param {number} n the copy's number */
+/** @param {Edition} edition @param {number} n the copy's number */
 export const numberText = ({ limit }, n) => limit ? words.numberOf({ n, all: limit }) : words.number({ n });
 
 /** @param {string} day */
@@ -42,7 +43,7 @@ export function daysText({ firstDay, lastDay }) {
 export const pinPicture = ({ id, design, limit }, mark) =>
 	h("span", { className: limit ? "copy rare" : "copy" }, pinImage({ design, edition: id }), mark);
 
-/** @param {"new" | "rare" | "spare" | "lastCopy"} kind */
+/** @param {"new" | "rare" | "spare" | "lastCopy" | "worn" | "forTrade"} kind */
 export const chip = kind => h("b", { className: `chip ${kind}` }, words[kind]);
 
 /** @param {Visit} visit @param {string} wearer */
@@ -66,8 +67,15 @@ export const naming = (sentence, name) => name ? withNode(sentence({ name: slot 
 /** The side that the wearer gives. @param {Entry | undefined} entry @param {number} [number] of the copy, if an offer names it @returns {Side} */
 export function giving(entry, number) {
 	if (!entry) return {};
-	const mark = entry.numbers.length > 1 ? "spare" : "lastCopy";
-	return { entry, number: number ?? copyToGive(entry).number, mark: isOwned(entry) && mark };
+	number ??= copyToGive(entry).number;
+	return { entry, number, mark: isOwned(entry) && givenMark(entry, number) };
+}
+
+/** @param {Entry} entry @param {number} number of the copy that the wearer gives */
+function givenMark({ numbers, worn, forTrade }, number) {
+	if (number === worn) return "worn";
+	if (numbers.length > 1) return "spare";
+	return forTrade ? "forTrade" : "lastCopy";
 }
 
 /** The side that the wearer gets. @param {Entry | undefined} entry @param {number} [number] @returns {Side} */

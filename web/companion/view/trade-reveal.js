@@ -6,6 +6,7 @@ import { focus, h, redraw } from "../../lib/ui/draw.js";
 import common from "../../words/companion.js";
 import words from "../../words/trading.js";
 import { describe } from "./screen.js";
+import { wearRare } from "./trade-choices.js";
 import { chip, daysText, numberText, pageName, pinName, pinPicture } from "./trade-pin.js";
 
 /**
@@ -31,14 +32,14 @@ const lockedPin = entry => h("li", { className: "locked" },
 	pinPicture(entry),
 	h("p", {}, h("bdi", {}, pinName(entry)), h("small", {}, !entry.withdrawn && daysText(entry))));
 
-/** Resolves when the dialog has closed. @param {Visit} visit @param {() => { title: string, pins: Child, status: string, next?: Child }} view */
+/** Resolves when the dialog has closed. @param {Visit} visit @param {() => { title: string, pins: Child, status: string, wear?: Child, next?: Child }} view */
 const showStage = (visit, view) => showDialog(close => {
 	if (visit.signal.aborted) return undefined;
-	const { title, pins, status, next } = view();
+	const { title, pins, status, wear, next } = view();
 	return h("dialog", { className: "reveal", ariaLabel: title },
 		h("h2", {}, title),
 		h("ul", { ariaLive: "polite" }, pins),
-		h("p", { role: "status" }, status),
+		h("div", {}, h("p", { role: "status" }, status), wear),
 		h("menu", {}, next, button(common.done, { className: "done", run: () => close() })));
 });
 
@@ -89,6 +90,7 @@ export function openPack(visit) {
 			title: words.yourPack,
 			pins: opened && packPins(visit, opened),
 			status: action.error ? describe(action.error) : "",
+			wear: opened && wearRare(visit, opened.copies),
 			next: hasNext && button(words.openNext, { action, className: "act", run: openNext }),
 		};
 	}
@@ -126,5 +128,5 @@ export function showVisit(visit, outcome) {
 	const entry = visit.trading.entries.get(edition);
 	const mark = again ? undefined : "new";
 	const pins = entry && (number ? turningPin(entry, { number, mark }) : lockedPin(entry));
-	void showStage(visit, () => ({ title: visitTitle(outcome), pins, status: visitStatus(outcome, entry) }));
+	void showStage(visit, () => ({ title: visitTitle(outcome), pins, status: visitStatus(outcome, entry), wear: wearRare(visit, [outcome]) }));
 }

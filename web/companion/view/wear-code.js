@@ -10,6 +10,7 @@ import { qrCode } from "../../lib/qr.js";
  * @property {boolean} [logoHasName]
  * @property {string} name
  * @property {import("../../lib/enamel.js").Pin} pin
+ * @property {string} serial the number of a worn trading pin
  * @property {string} [motif] the URL of the organiser's picture in the pin, so that a new picture causes a redraw
  * @property {number} medal its index in MEDALS, or 0
  * @property {string} medalName

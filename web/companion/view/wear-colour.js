@@ -1,7 +1,7 @@
 /** Draws the lock screen and the two frames of a round badge, in the colours of the wearer's pin. */
 
 import { completeDesign, loadParts } from "../../lib/enamel.js";
-import { createPen, drawEvent, drawMedal, drawSparkles, drawSunburst, fillShape, fit, gold, loadLogo, night, pale, placePin, white } from "./canvas.js";
+import { createPen, drawEvent, drawMedal, drawSerial, drawSparkles, drawSunburst, fillShape, fit, gold, loadLogo, night, pale, placePin, white } from "./canvas.js";
 import { fitCode } from "./wear-code.js";
 
 /**
@@ -69,6 +69,7 @@ export async function drawLockScreen(outfit) {
 	drawSparkles(pen, [[170, y - 170, 34], [232, y - 240, 14], [150, y + 130, 18], [905, y - 200, 22], [940, y - 130, 11], [900, y + 110, 32]]);
 	drawPlate(pen, plateTop);
 	await placePin(pen, pin, { x: centre, y, size, tilt: -0.05 });
+	drawSerial(pen, outfit.serial, { x: centre, y, size });
 	if (name) fit(pen, name, { size: 80, wrapBelow: 44, minSize: 32, width: width - 2 * (left + padding), colour: white }).draw(centre, plateTop + 80);
 	if (link) {
 		fillShape(pen, "#fff", path => path.roundRect(left + padding, bodyTop, codeSide, codeSide, 26));
@@ -107,6 +108,7 @@ export async function drawRoundPin(outfit) {
 	}
 	drawBezel(pen);
 	await placePin(pen, pin, { x: radius, y, size, tilt: -0.05 });
+	drawSerial(pen, outfit.serial, { x: radius, y, size });
 	if (medal) await drawMedal(pen, medal, radius, name ? 325 : 312, name ? 42 : 60);
 	return pen.canvas;
 }

@@ -3,7 +3,7 @@
 import { paint } from "../../lib/enamel-paint.js";
 import { loadParts } from "../../lib/enamel.js";
 import { MEDAL_IDS } from "../../lib/medals.js";
-import { createPen, drawSparkles, fillShape, fit } from "./canvas.js";
+import { createPen, drawSerial, drawSparkles, fillShape, fit } from "./canvas.js";
 import { fitCode } from "./wear-code.js";
 import { drawInkPin } from "./wear-ink.js";
 
@@ -43,11 +43,12 @@ async function drawMedal(pen, medal, x, y, size) {
 const even = position => 2 * Math.floor(position / 2);
 
 /** 296 x 128: the pin, the medal and the code above the name. A long link's code takes the full height. @param {Outfit} outfit */
-export async function drawSmallPaper({ event, name, pin, medal, medalName, link, caption }) {
+export async function drawSmallPaper({ event, name, pin, serial, medal, medalName, link, caption }) {
 	const width = 296, height = 128, bandTop = 96, pen = blankPaper(width, height), code = link ? fitCode(link, height, true) : undefined;
 	const side = code?.side ?? 0, tall = side > bandTop, room = code ? width - Math.max(side, bandTop) : width, bandWidth = tall ? room : width;
 	const size = bandTop - 2, medalRoom = medal ? 76 : 0, left = code ? 6 : (room - size - medalRoom) / 2;
 	await drawInkPin(pen, pin, left, 1, size);
+	drawSerial(pen, serial, { x: left + size / 2, y: size / 2, size }, white);
 	const x = (left + size + (code ? room : room - left)) / 2, style = { size: 13, wrapBelow: 13, minSize: 11, weight: 700, width: 2 * (x - left - size) - 4, colour: black };
 	if (medal) {
 		await drawMedal(pen, medal, x, 32, 54);
@@ -63,7 +64,7 @@ export async function drawSmallPaper({ event, name, pin, medal, medalName, link,
 }
 
 /** 400 x 300: the event and the name on a black band, above the pin with its medal and the code with its caption. @param {Outfit} outfit */
-export async function drawLargePaper({ event, name, pin, medal, medalName, link, caption }) {
+export async function drawLargePaper({ event, name, pin, serial, medal, medalName, link, caption }) {
 	const width = 400, height = 300, top = 72, body = height - top, pen = blankPaper(width, height), code = link ? fitCode(link, body, true) : undefined;
 	fillShape(pen, black, path => path.rect(0, 0, width, top));
 	if (name) fit(pen, event, { size: 13, minSize: 12, weight: 700, width: width - 28, colour: white }).draw(width / 2, 13);
@@ -72,6 +73,7 @@ export async function drawLargePaper({ event, name, pin, medal, medalName, link,
 	const room = code ? width - Math.max(code.side, 196) : width, x = room / 2 + (code ? 4 : 0), labelHeight = 36, below = medal ? labelHeight : 0;
 	const size = Math.min(room, body - below) - 12, pinTop = top + even((body - below - size) / 2) + 2;
 	await drawInkPin(pen, pin, Math.round(x - size / 2), pinTop, size);
+	drawSerial(pen, serial, { x, y: pinTop + size / 2, size }, white);
 	if (medal) {
 		const indent = 28, y = pinTop + size + 20, label = fit(pen, medalName, { size: 16, minSize: 12, weight: 700, width: room - indent - 20, colour: black });
 		await drawMedal(pen, medal, x - (indent + label.width) / 2 + 11, y - 2, 36);

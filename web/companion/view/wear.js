@@ -20,7 +20,7 @@ import { describe } from "./screen.js";
 import { isLoading } from "./subpage.js";
 import { drawLockScreen, drawRoundCode, drawRoundPin } from "./wear-colour.js";
 import { drawLargePaper, drawSmallPaper } from "./wear-paper.js";
-import { wornDesign } from "./wearing.js";
+import { ownCopy, shownPin } from "./wearing.js";
 
 /**
  * @import { Visit } from "../model/visit.js"
@@ -65,12 +65,13 @@ const wornBadge = visit => whyNoCode(visit) ? undefined : ownBadges(visit)[0]?.i
 
 /** @param {Visit} visit @param {boolean} named @returns {Outfit} */
 function outfitOf(visit, named) {
-	const design = wornDesign(visit);
+	const pin = shownPin(visit);
 	const medal = bestMedal(visit);
 	const badge = wornBadge(visit);
 	return {
 		event: eventName(visit), logo: brand.logo, logoHasName: brand.logoHasName, name: named ? visit.sharedCard.name : "",
-		pin: { design, wearer: visit.app.wearer ?? "" }, motif: collectible(design?.background)?.picture,
+		pin, serial: ownCopy(visit)?.serial ?? "",
+		motif: pin.edition ? brand.editions?.[pin.edition] : collectible(pin.design?.background)?.picture,
 		medal, medalName: medal ? awardWords.medals[medal] : "",
 		link: badge ? badgeLink(badge) : "", caption: words.scanMe,
 	};
@@ -96,9 +97,9 @@ const codeNotice = visit => withAction(action => {
 });
 
 /** @param {Format} format @param {Outfit} outfit */
-function altText({ id, needsCode }, { link, name, medalName }) {
+function altText({ id, needsCode }, { link, name, medalName, serial }) {
 	const code = link && id !== "roundPin" ? words.code : "";
-	const parts = needsCode ? [words.code, name] : [words.pin, name, medalName, code];
+	const parts = needsCode ? [words.code, name] : [words.pin, serial, name, medalName, code];
 	return new Intl.ListFormat(lang).format(parts.filter(Boolean));
 }
 

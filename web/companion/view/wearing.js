@@ -3,6 +3,7 @@
 import { h } from "../../lib/ui/draw.js";
 import { pinImage } from "../../lib/ui/pins.js";
 import { setDesign } from "../model/outbox.js";
+import { serialPlate, wornCopy } from "./worn-copy.js";
 
 /**
  * @import { Design } from "../../lib/messages.js"
@@ -30,5 +31,17 @@ export const wearStatus = ({ outbox }) => outbox.get(setDesign) ? outbox.status(
 /** The name of a medal's ribbon in a design. @param {string} medal such as MEDAL_GOLD */
 export const ribbonOf = medal => medal.replace("MEDAL_", "").toLowerCase();
 
+/** The trading pin that the wearer wears. Saving a design takes it off, even before that is confirmed. @param {Visit} visit */
+export function ownCopy(visit) {
+	const edit = visit.outbox.get(setDesign);
+	return edit && !edit.refused ? undefined : wornCopy(visit, visit.store.state.holdings?.worn);
+}
+
+/** The worn trading pin, or else the wearer's design. @param {Visit} visit @returns {import("../../lib/enamel.js").Pin} */
+export const shownPin = visit => ownCopy(visit)?.pin ?? { design: wornDesign(visit), wearer: visit.app.wearer ?? "" };
+
+/** The contents of an element of class "own-pin". @param {Visit} visit */
+export const ownPinImage = visit => [serialPlate(ownCopy(visit)), pinImage(shownPin(visit))];
+
 /** @param {Visit} visit */
-export const ownPin = visit => h("span", { className: "own-pin" }, pinImage({ design: wornDesign(visit), wearer: visit.app.wearer ?? "" }));
+export const ownPin = visit => h("span", { className: "own-pin" }, ownPinImage(visit));
