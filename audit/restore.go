@@ -13,6 +13,7 @@ import (
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/storage/fold"
 	"pinfold/internal/storage/view"
+	"pinfold/services/rewards"
 )
 
 // Restoration tells [VerifyRestore] how a restore continues the backup's log.
@@ -23,6 +24,8 @@ type Restoration struct {
 	// Continue returns the facts that the restore appends. It gets the Merkle root of the backup's facts and the tap fold's state after
 	// them. Its changes to that state are discarded.
 	Continue func(root merkle.Hash, tap kv.Tx) ([]eventlog.Message, error)
+	// ReadRewards, if not nil, gets the rewards fold's state after the backup's facts. It is called before Continue.
+	ReadRewards func(kv.Reader)
 }
 
 // VerifyRestore is [Verify] for the log that a restore will write: the backup's facts, followed by those that r.Continue returns.
@@ -38,6 +41,13 @@ func VerifyRestore(ctx context.Context, games string, backup iter.Seq2[eventlog.
 	if r.Views != "" {
 		if err := v.saveViews(); err != nil {
 			return Report{}, err
+		}
+	}
+	for _, f := range v.folds {
+		if _, isRewards := f.core.(rewards.Core); isRewards && r.ReadRewards != nil {
+			if err := f.view.View(func(state view.Reader) error { r.ReadRewards(state); return nil }); err != nil {
+				return Report{}, err
+			}
 		}
 	}
 	var appended []eventlog.Message

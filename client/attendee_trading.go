@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"slices"
 	"time"
@@ -47,16 +48,15 @@ func (a *Attendee) VisitPlaceAt(ctx context.Context, sign string, scanned time.T
 	})
 }
 
-// MakeOffer is like [Session.MakeOffer], with retries. If the friend accepts before a retry, it returns the accepted offer. If they decline
-// before a retry, they receive the offer again.
+// MakeOffer is like [Session.MakeOffer], with retries. If the friend answers before a retry, it returns the answered offer.
 func (a *Attendee) MakeOffer(ctx context.Context, friend WearerID, own *logv1.Copy, wanted uint32) (*rewardsv1.TradeOffer, error) {
-	attempts := 0
+	attempts, requestID := 0, rand.Text()
 	return trade(ctx, a, "make offer", func(ctx context.Context, s *Session) (*rewardsv1.TradeOffer, error) {
-		offer, refusal := s.MakeOffer(ctx, friend, own, wanted)
+		offer, refusal := s.MakeOfferOnce(ctx, requestID, friend, own, wanted)
 		if attempts++; attempts == 1 || TradeRefusalOf(refusal) != logv1.TradeRefusal_TRADE_REFUSAL_NOT_OWNER {
 			return offer, refusal
 		}
-		holdings, err := s.Holdings(ctx, 0)
+		holdings, err := s.Holdings(ctx, 0) // an earlier gateway ignores the request id
 		if err != nil {
 			return nil, err
 		}

@@ -20,6 +20,16 @@ func TradeRefusalOf(err error) logv1.TradeRefusal {
 	return logv1.TradeRefusal(logv1.TradeRefusal_value["TRADE_REFUSAL_"+asError(err).telling["refusal"]])
 }
 
+// TradeWaitOf returns a refusal that ends with time, and the remaining time. The refusal is JUST_DECLINED, OFFERS_PAUSED or YOUNG_SESSION,
+// which [TradeRefusalOf] cannot report. It is empty for nil and for any other error.
+func TradeWaitOf(err error) (refusal string, wait time.Duration) {
+	metadata := asError(err).telling
+	if wait, _ = time.ParseDuration(metadata["wait_ms"] + "ms"); wait <= 0 {
+		return "", 0
+	}
+	return metadata["refusal"], wait
+}
+
 // Editions returns the event's series and places of trading pins. A gateway from before trading counts as one with trading off.
 func (g *Gateway) Editions(ctx context.Context) (*gatewayv1.Editions, error) {
 	return tradingRead(gatewayv1.NewTradingServiceClient(g.conn).ListEditions(ctx, &gatewayv1.ListEditionsRequest{}))
@@ -85,7 +95,20 @@ func (s *Session) visitPlace(ctx context.Context, sign string, scannedMs int64) 
 // MakeOffer offers one of the wearer's copies to a friend, for any copy of the wanted edition, or as a gift if wanted is 0. A repeated call
 // returns the same offer while that offer is open.
 func (s *Session) MakeOffer(ctx context.Context, friend WearerID, own *logv1.Copy, wanted uint32) (*rewardsv1.TradeOffer, error) {
-	return tradingCommand(s.trading().MakeOffer(ctx, gatewayv1.MakeOfferRequest_builder{Friend: friend.String(), Copy: own, Wanted: wanted}.Build()))
+	return s.MakeOfferOnce(ctx, "", friend, own, wanted)
+}
+
+// MakeOfferOnce is like [Session.MakeOffer], but a repeated call returns the same offer even after the friend has answered. Use a new
+// random requestID of at most 64 bytes for each offer. Earlier gateways ignore it.
+func (s *Session) MakeOfferOnce(ctx context.Context, requestID string, friend WearerID, own *logv1.Copy, wanted uint32) (*rewardsv1.TradeOffer, error) {
+	req := gatewayv1.MakeOfferRequest_builder{Friend: friend.String(), Copy: own, Wanted: wanted, RequestId: requestID}
+	return tradingCommand(s.trading().MakeOffer(ctx, req.Build()))
+}
+
+// AllowTrading lets a younger session of the wearer trade every pin, instead of only common spares.
+func (s *Session) AllowTrading(ctx context.Context, session string) error {
+	_, err := gatewayv1.NewParticipantServiceClient(s).AllowTrading(ctx, gatewayv1.AllowTradingRequest_builder{Session: session}.Build())
+	return callError(err)
 }
 
 // AcceptOffer accepts the offer with this id, and returns it with the copy that the wearer gave in return. It is safe to repeat.

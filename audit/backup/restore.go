@@ -20,6 +20,7 @@ import (
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/kinds"
+	"pinfold/services/rewards/trading"
 )
 
 // Target specifies where and how [Backup.Restore] restores a backup.
@@ -152,6 +153,7 @@ type restoring struct {
 	list   []vault.Withdrawal
 	old    eventlog.Found // what a restore before has left of a log
 	vaults []uint32       // and the epochs of its vaults
+	offers []fact.Fact    // the commands that end the open offers
 	tail   tail
 	drafts draftViews
 	root   merkle.Hash // of the facts that are taken over
@@ -227,7 +229,7 @@ func (r *restoring) audit(ctx context.Context) error {
 				r.Progress(facts)
 			}
 		},
-	}, audit.Restoration{Views: r.drafts.dir, Continue: r.follow})
+	}, audit.Restoration{Views: r.drafts.dir, ReadRewards: r.findOffers, Continue: r.follow})
 	r.result.Report = report
 	if err != nil {
 		return err
@@ -261,13 +263,21 @@ func (r *restoring) kept() iter.Seq2[eventlog.Message, error] {
 	}
 }
 
+// findOffers prepares the end of all open offers, because any of them may have been withdrawn since the backup. The commands directly
+// follow the Restored fact.
+func (r *restoring) findOffers(rewards kv.Reader) {
+	r.offers = trading.WithdrawAll(rewards, r.Last+2, fact.Order{Operator: r.Operator})
+}
+
 // follow returns the facts that come after the backup's. It implements [audit.Restoration.Continue].
 func (r *restoring) follow(root merkle.Hash, tap kv.Tx) (_ []eventlog.Message, err error) {
 	r.Step("checking the replayed state")
 	first := fact.Restored{Epoch: r.result.Epoch, Kept: r.Last, Root: root, Operator: r.Operator, WithoutWithdrawals: len(r.Withdrawals) == 0}
 	r.root, r.tail.next, r.tail.restored = root, r.Last+1, append(r.tail.restored, first)
-	if _, err := r.tail.add(tap, first); err != nil {
-		return nil, err
+	for _, f := range append([]fact.Fact{first}, r.offers...) {
+		if _, err := r.tail.add(tap, f); err != nil {
+			return nil, err
+		}
 	}
 	if r.result.Rejoined, err = r.tail.rejoin(tap, r.Games, r.list, r.Logger); err != nil {
 		return nil, err

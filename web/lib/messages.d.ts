@@ -137,6 +137,7 @@ export interface Methods {
 	"OrganiserService/WithdrawAnnouncement": { request: DeepPartial<WithdrawAnnouncementRequest>, response: WithdrawAnnouncementResponse };
 	"OverviewService/GetOverview": { request: DeepPartial<GetOverviewRequest>, response: Overview };
 	"PairPin": { request: DeepPartial<ProveRequest>, response: Session };
+	"ParticipantService/AllowTrading": { request: DeepPartial<AllowTradingRequest>, response: AllowTradingResponse };
 	"ParticipantService/MarkForTrade": { request: DeepPartial<MarkForTradeRequest>, response: MarkForTradeResponse };
 	"ParticipantService/WearCopy": { request: DeepPartial<WearCopyRequest>, response: WearCopyResponse };
 	"PosterService/GetPoster": { request: DeepPartial<GetPosterRequest>, response: Poster };
@@ -328,6 +329,13 @@ export interface AlbumTeam {
 	name: string;
 	friends: number;
 	own: boolean;
+}
+
+export interface AllowTradingRequest {
+	session: string;
+}
+
+export interface AllowTradingResponse {
 }
 
 export interface Announcement {
@@ -1933,6 +1941,7 @@ export interface MakeOfferRequest {
 	friend: string;
 	copy?: Copy;
 	wanted: number;
+	requestId: string;
 }
 
 export interface MakePairingCodeRequest {
@@ -2664,6 +2673,7 @@ export interface SessionInfo {
 	madeMs: string;
 	usedMs: string;
 	current: boolean;
+	sparesOnlyUntilMs: string;
 }
 
 export interface SetCardRequest {

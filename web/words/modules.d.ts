@@ -51,7 +51,7 @@ declare module "*/words/awards.js" {
 		"noPlace": Phrases<"friends" | "steps">;
 		"today": Template<"goal" | "n">;
 		"units": Phrases<"friends" | "steps">;
-	} & Phrases<"backgrounds" | "cancel" | "certificate" | "check" | "close" | "full" | "hidden" | "inUse" | "newAwards" | "proofFull" | "proofShort" | "rank" | "ranking" | "saved" | "share" | "shareThis" | "short" | "unlocked" | "use" | "waiting" | "who" | "won" | "you">;
+	} & Phrases<"backgrounds" | "cancel" | "certificate" | "check" | "close" | "copyCertificate" | "full" | "hidden" | "inUse" | "newAwards" | "proofFull" | "proofShort" | "rank" | "ranking" | "saved" | "share" | "shareThis" | "short" | "unlocked" | "unrecorded" | "use" | "waiting" | "who" | "won" | "you">;
 	export default words;
 }
 
@@ -805,7 +805,11 @@ declare module "*/words/check.js" {
 		"at": Template<"seq">;
 		"background": Template<"sport">;
 		"backgroundRule": Template<"friends" | "place">;
-		"flaws": Phrases<"award" | "checkpoint" | "count" | "fact" | "friendship" | "inclusion" | "missing" | "order" | "pin" | "proof" | "signature" | "superfluous" | "tap" | "text" | "threshold">;
+		"copy": {
+			"edition": Template<"id">;
+			"received": Template<"date">;
+		} & Phrases<"id" | "limits" | "lost" | "lostMeans" | "noArt" | "noName" | "notCompared" | "restored" | "says">;
+		"flaws": Phrases<"appearance" | "award" | "checkpoint" | "count" | "fact" | "friendship" | "inclusion" | "missing" | "order" | "pin" | "proof" | "signature" | "superfluous" | "tap" | "text" | "threshold">;
 		"friends": Template<"n">;
 		"links": [string, string, string, string, string];
 		"medalRule": Template<"friends">;

@@ -121,6 +121,7 @@ var callable = map[string]string{
 	"gateway.v1.TradingService/AnswerOffer":      "SESSION",
 	"gateway.v1.ParticipantService/WearCopy":     "SESSION",
 	"gateway.v1.ParticipantService/MarkForTrade": "SESSION",
+	"gateway.v1.ParticipantService/AllowTrading": "SESSION SUPPORT",
 	"gateway.v1.ScanService/SaveScan":            "SESSION",
 	"gateway.v1.ScanService/DismissScan":         "SESSION",
 	"gateway.v1.ScanService/ListScans":           "SESSION",

@@ -225,6 +225,7 @@ var methods = map[string]cost{
 
 	"/pinfold.gateway.v1.ParticipantService/WearCopy":     act,
 	"/pinfold.gateway.v1.ParticipantService/MarkForTrade": act,
+	"/pinfold.gateway.v1.ParticipantService/AllowTrading": act,
 
 	scans + "SaveScan":    scan,
 	scans + "DismissScan": act,

@@ -92,6 +92,8 @@ type Session struct {
 	Thumbprint access.Thumbprint
 	// Made is when the session was created, and Used is when it was last opened or renewed.
 	Made, Used fact.UnixMilli
+	// TradingAllowed is whether the session may trade every pin although it is young.
+	TradingAllowed bool
 }
 
 // Key returns the record key under which the vault stores the session.
@@ -100,7 +102,7 @@ func Key(id fact.SessionID) string { return Prefix + vault.Hex(id) }
 // Open stores s as a new session and returns the stored session. The caller may then issue an access token for it. If the same app has
 // already created the session, Open returns the existing one, so a call can be retried after a lost response.
 //
-// All fields of s except Used are required. Set s.Made to the current time before the call, and use the same time as the access token's
+// All fields of s except Used and TradingAllowed are required. Set s.Made to the current time before the call, and use the same time as the access token's
 // issue time.
 //
 // Open fails with [vault.ErrEnded] if the session has ended, its wearer was erased or its pin was retired. It fails with [vault.ErrOther]
@@ -291,7 +293,7 @@ func Decode(key string, value []byte) (Session, *vaultv1.Session, error) {
 	if err := proto.Unmarshal(value, r); err != nil {
 		return Session{}, nil, vault.Unreadable(err)
 	}
-	s := Session{Made: fact.UnixMilli(r.GetMade()), Used: fact.UnixMilli(r.GetUsed())}
+	s := Session{Made: fact.UnixMilli(r.GetMade()), Used: fact.UnixMilli(r.GetUsed()), TradingAllowed: r.GetTradingAllowed()}
 	err := errors.Join(
 		vault.ParseKey(s.ID[:], key, Prefix),
 		vault.CopyField(s.Wearer[:], r.GetWearer(), "wearer"), vault.CopyField(s.Pin[:], r.GetPin(), "pin"),

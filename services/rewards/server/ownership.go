@@ -112,6 +112,11 @@ func (o *ownership) GetOutcome(ctx context.Context, req *rewardsv1.GetOutcomeReq
 	var outcome trading.Outcome
 	err = o.query(ctx, max(req.GetMinSeq(), req.GetSeq()), func(_ uint64, r view.Reader) {
 		outcome = trading.OutcomeOf(r, command.Fact, fact.Seq(req.GetSeq()))
+		if offered, ok := command.Fact.(fact.CopyOffered); ok && req.GetOfferedFrom() != 0 {
+			if first, found := trading.FirstOffer(r, offered, fact.Seq(req.GetOfferedFrom())); found {
+				outcome = trading.Outcome{Done: true, Offer: first}
+			}
+		}
 	})
 	return rewardsv1.GetOutcomeResponse_builder{
 		Done: outcome.Done, Refusal: logv1.TradeRefusal(outcome.Refusal), Edition: uint32(outcome.Edition),

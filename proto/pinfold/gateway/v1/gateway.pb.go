@@ -2158,14 +2158,15 @@ func (b0 ListSessionsResponse_builder) Build() *ListSessionsResponse {
 
 // SessionInfo describes an open session.
 type SessionInfo struct {
-	state              protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Id      string                 `protobuf:"bytes,1,opt,name=id,proto3"`
-	xxx_hidden_Pin     string                 `protobuf:"bytes,2,opt,name=pin,proto3"`
-	xxx_hidden_MadeMs  int64                  `protobuf:"varint,3,opt,name=made_ms,json=madeMs,proto3"`
-	xxx_hidden_UsedMs  int64                  `protobuf:"varint,4,opt,name=used_ms,json=usedMs,proto3"`
-	xxx_hidden_Current bool                   `protobuf:"varint,5,opt,name=current,proto3"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	state                        protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Id                string                 `protobuf:"bytes,1,opt,name=id,proto3"`
+	xxx_hidden_Pin               string                 `protobuf:"bytes,2,opt,name=pin,proto3"`
+	xxx_hidden_MadeMs            int64                  `protobuf:"varint,3,opt,name=made_ms,json=madeMs,proto3"`
+	xxx_hidden_UsedMs            int64                  `protobuf:"varint,4,opt,name=used_ms,json=usedMs,proto3"`
+	xxx_hidden_Current           bool                   `protobuf:"varint,5,opt,name=current,proto3"`
+	xxx_hidden_SparesOnlyUntilMs int64                  `protobuf:"varint,6,opt,name=spares_only_until_ms,json=sparesOnlyUntilMs,proto3"`
+	unknownFields                protoimpl.UnknownFields
+	sizeCache                    protoimpl.SizeCache
 }
 
 func (x *SessionInfo) Reset() {
@@ -2228,6 +2229,13 @@ func (x *SessionInfo) GetCurrent() bool {
 	return false
 }
 
+func (x *SessionInfo) GetSparesOnlyUntilMs() int64 {
+	if x != nil {
+		return x.xxx_hidden_SparesOnlyUntilMs
+	}
+	return 0
+}
+
 func (x *SessionInfo) SetId(v string) {
 	x.xxx_hidden_Id = v
 }
@@ -2248,6 +2256,10 @@ func (x *SessionInfo) SetCurrent(v bool) {
 	x.xxx_hidden_Current = v
 }
 
+func (x *SessionInfo) SetSparesOnlyUntilMs(v int64) {
+	x.xxx_hidden_SparesOnlyUntilMs = v
+}
+
 type SessionInfo_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -2261,6 +2273,9 @@ type SessionInfo_builder struct {
 	UsedMs int64
 	// Whether this is the calling session.
 	Current bool
+	// Until when the session can trade away only common spares, in milliseconds since the Unix epoch, or 0. See
+	// `ParticipantService.AllowTrading`.
+	SparesOnlyUntilMs int64
 }
 
 func (b0 SessionInfo_builder) Build() *SessionInfo {
@@ -2272,6 +2287,7 @@ func (b0 SessionInfo_builder) Build() *SessionInfo {
 	x.xxx_hidden_MadeMs = b.MadeMs
 	x.xxx_hidden_UsedMs = b.UsedMs
 	x.xxx_hidden_Current = b.Current
+	x.xxx_hidden_SparesOnlyUntilMs = b.SparesOnlyUntilMs
 	return m0
 }
 
@@ -5164,13 +5180,14 @@ const file_pinfold_gateway_v1_gateway_proto_rawDesc = "" +
 	"\arenewal\x18\x01 \x01(\tR\arenewal\"\x15\n" +
 	"\x13ListSessionsRequest\"S\n" +
 	"\x14ListSessionsResponse\x12;\n" +
-	"\bsessions\x18\x01 \x03(\v2\x1f.pinfold.gateway.v1.SessionInfoR\bsessions\"{\n" +
+	"\bsessions\x18\x01 \x03(\v2\x1f.pinfold.gateway.v1.SessionInfoR\bsessions\"\xac\x01\n" +
 	"\vSessionInfo\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x10\n" +
 	"\x03pin\x18\x02 \x01(\tR\x03pin\x12\x17\n" +
 	"\amade_ms\x18\x03 \x01(\x03R\x06madeMs\x12\x17\n" +
 	"\aused_ms\x18\x04 \x01(\x03R\x06usedMs\x12\x18\n" +
-	"\acurrent\x18\x05 \x01(\bR\acurrent\"G\n" +
+	"\acurrent\x18\x05 \x01(\bR\acurrent\x12/\n" +
+	"\x14spares_only_until_ms\x18\x06 \x01(\x03R\x11sparesOnlyUntilMs\"G\n" +
 	"\x11EndSessionRequest\x12\x18\n" +
 	"\asession\x18\x01 \x01(\tR\asession\x12\x18\n" +
 	"\aconsent\x18\x02 \x01(\tR\aconsent\"\x14\n" +

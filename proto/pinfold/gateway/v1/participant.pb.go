@@ -261,6 +261,107 @@ func (b0 MarkForTradeResponse_builder) Build() *MarkForTradeResponse {
 	return m0
 }
 
+type AllowTradingRequest struct {
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Session string                 `protobuf:"bytes,1,opt,name=session,proto3"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *AllowTradingRequest) Reset() {
+	*x = AllowTradingRequest{}
+	mi := &file_pinfold_gateway_v1_participant_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AllowTradingRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AllowTradingRequest) ProtoMessage() {}
+
+func (x *AllowTradingRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_participant_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *AllowTradingRequest) GetSession() string {
+	if x != nil {
+		return x.xxx_hidden_Session
+	}
+	return ""
+}
+
+func (x *AllowTradingRequest) SetSession(v string) {
+	x.xxx_hidden_Session = v
+}
+
+type AllowTradingRequest_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The session's id, from `ListSessions` or `FindWearer`.
+	Session string
+}
+
+func (b0 AllowTradingRequest_builder) Build() *AllowTradingRequest {
+	m0 := &AllowTradingRequest{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Session = b.Session
+	return m0
+}
+
+type AllowTradingResponse struct {
+	state         protoimpl.MessageState `protogen:"opaque.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AllowTradingResponse) Reset() {
+	*x = AllowTradingResponse{}
+	mi := &file_pinfold_gateway_v1_participant_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AllowTradingResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AllowTradingResponse) ProtoMessage() {}
+
+func (x *AllowTradingResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_participant_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+type AllowTradingResponse_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+}
+
+func (b0 AllowTradingResponse_builder) Build() *AllowTradingResponse {
+	m0 := &AllowTradingResponse{}
+	b, x := &b0, m0
+	_, _ = b, x
+	return m0
+}
+
 var File_pinfold_gateway_v1_participant_proto protoreflect.FileDescriptor
 
 const file_pinfold_gateway_v1_participant_proto_rawDesc = "" +
@@ -272,28 +373,36 @@ const file_pinfold_gateway_v1_participant_proto_rawDesc = "" +
 	"\x13MarkForTradeRequest\x12(\n" +
 	"\x04copy\x18\x01 \x01(\v2\x14.pinfold.log.v1.CopyR\x04copy\x12\x1b\n" +
 	"\tfor_trade\x18\x02 \x01(\bR\bforTrade\"\x16\n" +
-	"\x14MarkForTradeResponse2\xdc\x01\n" +
+	"\x14MarkForTradeResponse\"/\n" +
+	"\x13AllowTradingRequest\x12\x18\n" +
+	"\asession\x18\x01 \x01(\tR\asession\"\x16\n" +
+	"\x14AllowTradingResponse2\xc7\x02\n" +
 	"\x12ParticipantService\x12\\\n" +
 	"\bWearCopy\x12#.pinfold.gateway.v1.WearCopyRequest\x1a$.pinfold.gateway.v1.WearCopyResponse\"\x05\xa2\x94%\x01\x02\x12h\n" +
-	"\fMarkForTrade\x12'.pinfold.gateway.v1.MarkForTradeRequest\x1a(.pinfold.gateway.v1.MarkForTradeResponse\"\x05\xa2\x94%\x01\x02B,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
+	"\fMarkForTrade\x12'.pinfold.gateway.v1.MarkForTradeRequest\x1a(.pinfold.gateway.v1.MarkForTradeResponse\"\x05\xa2\x94%\x01\x02\x12i\n" +
+	"\fAllowTrading\x12'.pinfold.gateway.v1.AllowTradingRequest\x1a(.pinfold.gateway.v1.AllowTradingResponse\"\x06\xa2\x94%\x02\x02\x06B,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
 
-var file_pinfold_gateway_v1_participant_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
+var file_pinfold_gateway_v1_participant_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
 var file_pinfold_gateway_v1_participant_proto_goTypes = []any{
 	(*WearCopyRequest)(nil),      // 0: pinfold.gateway.v1.WearCopyRequest
 	(*WearCopyResponse)(nil),     // 1: pinfold.gateway.v1.WearCopyResponse
 	(*MarkForTradeRequest)(nil),  // 2: pinfold.gateway.v1.MarkForTradeRequest
 	(*MarkForTradeResponse)(nil), // 3: pinfold.gateway.v1.MarkForTradeResponse
-	(*v1.Copy)(nil),              // 4: pinfold.log.v1.Copy
+	(*AllowTradingRequest)(nil),  // 4: pinfold.gateway.v1.AllowTradingRequest
+	(*AllowTradingResponse)(nil), // 5: pinfold.gateway.v1.AllowTradingResponse
+	(*v1.Copy)(nil),              // 6: pinfold.log.v1.Copy
 }
 var file_pinfold_gateway_v1_participant_proto_depIdxs = []int32{
-	4, // 0: pinfold.gateway.v1.WearCopyRequest.copy:type_name -> pinfold.log.v1.Copy
-	4, // 1: pinfold.gateway.v1.MarkForTradeRequest.copy:type_name -> pinfold.log.v1.Copy
+	6, // 0: pinfold.gateway.v1.WearCopyRequest.copy:type_name -> pinfold.log.v1.Copy
+	6, // 1: pinfold.gateway.v1.MarkForTradeRequest.copy:type_name -> pinfold.log.v1.Copy
 	0, // 2: pinfold.gateway.v1.ParticipantService.WearCopy:input_type -> pinfold.gateway.v1.WearCopyRequest
 	2, // 3: pinfold.gateway.v1.ParticipantService.MarkForTrade:input_type -> pinfold.gateway.v1.MarkForTradeRequest
-	1, // 4: pinfold.gateway.v1.ParticipantService.WearCopy:output_type -> pinfold.gateway.v1.WearCopyResponse
-	3, // 5: pinfold.gateway.v1.ParticipantService.MarkForTrade:output_type -> pinfold.gateway.v1.MarkForTradeResponse
-	4, // [4:6] is the sub-list for method output_type
-	2, // [2:4] is the sub-list for method input_type
+	4, // 4: pinfold.gateway.v1.ParticipantService.AllowTrading:input_type -> pinfold.gateway.v1.AllowTradingRequest
+	1, // 5: pinfold.gateway.v1.ParticipantService.WearCopy:output_type -> pinfold.gateway.v1.WearCopyResponse
+	3, // 6: pinfold.gateway.v1.ParticipantService.MarkForTrade:output_type -> pinfold.gateway.v1.MarkForTradeResponse
+	5, // 7: pinfold.gateway.v1.ParticipantService.AllowTrading:output_type -> pinfold.gateway.v1.AllowTradingResponse
+	5, // [5:8] is the sub-list for method output_type
+	2, // [2:5] is the sub-list for method input_type
 	2, // [2:2] is the sub-list for extension type_name
 	2, // [2:2] is the sub-list for extension extendee
 	0, // [0:2] is the sub-list for field type_name
@@ -310,7 +419,7 @@ func file_pinfold_gateway_v1_participant_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_gateway_v1_participant_proto_rawDesc), len(file_pinfold_gateway_v1_participant_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   4,
+			NumMessages:   6,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

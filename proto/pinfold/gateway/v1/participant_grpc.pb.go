@@ -21,6 +21,7 @@ const _ = grpc.SupportPackageIsVersion9
 const (
 	ParticipantService_WearCopy_FullMethodName     = "/pinfold.gateway.v1.ParticipantService/WearCopy"
 	ParticipantService_MarkForTrade_FullMethodName = "/pinfold.gateway.v1.ParticipantService/MarkForTrade"
+	ParticipantService_AllowTrading_FullMethodName = "/pinfold.gateway.v1.ParticipantService/AllowTrading"
 )
 
 // ParticipantServiceClient is the client API for ParticipantService service.
@@ -40,6 +41,10 @@ type ParticipantServiceClient interface {
 	// MarkForTrade makes a copy count as a spare, even if it is the caller's only one of its edition. An edition has at
 	// most one marked copy.
 	MarkForTrade(ctx context.Context, in *MarkForTradeRequest, opts ...grpc.CallOption) (*MarkForTradeResponse, error)
+	// AllowTrading lets a session trade every pin, although it has `spares_only_until_ms`. The caller must be the help
+	// desk, or an older session of the same wearer without that limit. The call fails with `STALE` if the session is not
+	// open. To take the permission back, end the session.
+	AllowTrading(ctx context.Context, in *AllowTradingRequest, opts ...grpc.CallOption) (*AllowTradingResponse, error)
 }
 
 type participantServiceClient struct {
@@ -70,6 +75,16 @@ func (c *participantServiceClient) MarkForTrade(ctx context.Context, in *MarkFor
 	return out, nil
 }
 
+func (c *participantServiceClient) AllowTrading(ctx context.Context, in *AllowTradingRequest, opts ...grpc.CallOption) (*AllowTradingResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(AllowTradingResponse)
+	err := c.cc.Invoke(ctx, ParticipantService_AllowTrading_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // ParticipantServiceServer is the server API for ParticipantService service.
 // All implementations must embed UnimplementedParticipantServiceServer
 // for forward compatibility.
@@ -87,6 +102,10 @@ type ParticipantServiceServer interface {
 	// MarkForTrade makes a copy count as a spare, even if it is the caller's only one of its edition. An edition has at
 	// most one marked copy.
 	MarkForTrade(context.Context, *MarkForTradeRequest) (*MarkForTradeResponse, error)
+	// AllowTrading lets a session trade every pin, although it has `spares_only_until_ms`. The caller must be the help
+	// desk, or an older session of the same wearer without that limit. The call fails with `STALE` if the session is not
+	// open. To take the permission back, end the session.
+	AllowTrading(context.Context, *AllowTradingRequest) (*AllowTradingResponse, error)
 	mustEmbedUnimplementedParticipantServiceServer()
 }
 
@@ -102,6 +121,9 @@ func (UnimplementedParticipantServiceServer) WearCopy(context.Context, *WearCopy
 }
 func (UnimplementedParticipantServiceServer) MarkForTrade(context.Context, *MarkForTradeRequest) (*MarkForTradeResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method MarkForTrade not implemented")
+}
+func (UnimplementedParticipantServiceServer) AllowTrading(context.Context, *AllowTradingRequest) (*AllowTradingResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method AllowTrading not implemented")
 }
 func (UnimplementedParticipantServiceServer) mustEmbedUnimplementedParticipantServiceServer() {}
 func (UnimplementedParticipantServiceServer) testEmbeddedByValue()                            {}
@@ -160,6 +182,24 @@ func _ParticipantService_MarkForTrade_Handler(srv interface{}, ctx context.Conte
 	return interceptor(ctx, in, info, handler)
 }
 
+func _ParticipantService_AllowTrading_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(AllowTradingRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ParticipantServiceServer).AllowTrading(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ParticipantService_AllowTrading_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ParticipantServiceServer).AllowTrading(ctx, req.(*AllowTradingRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // ParticipantService_ServiceDesc is the grpc.ServiceDesc for ParticipantService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -174,6 +214,10 @@ var ParticipantService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "MarkForTrade",
 			Handler:    _ParticipantService_MarkForTrade_Handler,
+		},
+		{
+			MethodName: "AllowTrading",
+			Handler:    _ParticipantService_AllowTrading_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},

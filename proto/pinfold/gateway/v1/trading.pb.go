@@ -1039,12 +1039,13 @@ func (b0 VisitPlaceResponse_builder) Build() *VisitPlaceResponse {
 }
 
 type MakeOfferRequest struct {
-	state             protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Friend string                 `protobuf:"bytes,1,opt,name=friend,proto3"`
-	xxx_hidden_Copy   *v12.Copy              `protobuf:"bytes,2,opt,name=copy,proto3"`
-	xxx_hidden_Wanted uint32                 `protobuf:"varint,3,opt,name=wanted,proto3"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	state                protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Friend    string                 `protobuf:"bytes,1,opt,name=friend,proto3"`
+	xxx_hidden_Copy      *v12.Copy              `protobuf:"bytes,2,opt,name=copy,proto3"`
+	xxx_hidden_Wanted    uint32                 `protobuf:"varint,3,opt,name=wanted,proto3"`
+	xxx_hidden_RequestId string                 `protobuf:"bytes,4,opt,name=request_id,json=requestId,proto3"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
 }
 
 func (x *MakeOfferRequest) Reset() {
@@ -1093,6 +1094,13 @@ func (x *MakeOfferRequest) GetWanted() uint32 {
 	return 0
 }
 
+func (x *MakeOfferRequest) GetRequestId() string {
+	if x != nil {
+		return x.xxx_hidden_RequestId
+	}
+	return ""
+}
+
 func (x *MakeOfferRequest) SetFriend(v string) {
 	x.xxx_hidden_Friend = v
 }
@@ -1103,6 +1111,10 @@ func (x *MakeOfferRequest) SetCopy(v *v12.Copy) {
 
 func (x *MakeOfferRequest) SetWanted(v uint32) {
 	x.xxx_hidden_Wanted = v
+}
+
+func (x *MakeOfferRequest) SetRequestId(v string) {
+	x.xxx_hidden_RequestId = v
 }
 
 func (x *MakeOfferRequest) HasCopy() bool {
@@ -1125,6 +1137,10 @@ type MakeOfferRequest_builder struct {
 	Copy *v12.Copy
 	// The edition to ask for in return, or 0 for a gift.
 	Wanted uint32
+	// Optional random text of at most 64 bytes, which is new for each offer and the same for its retries. A retry with the
+	// same terms returns the first call's offer, even if that has been answered. A session remembers its last 32 requests,
+	// until a restore.
+	RequestId string
 }
 
 func (b0 MakeOfferRequest_builder) Build() *MakeOfferRequest {
@@ -1134,6 +1150,7 @@ func (b0 MakeOfferRequest_builder) Build() *MakeOfferRequest {
 	x.xxx_hidden_Friend = b.Friend
 	x.xxx_hidden_Copy = b.Copy
 	x.xxx_hidden_Wanted = b.Wanted
+	x.xxx_hidden_RequestId = b.RequestId
 	return m0
 }
 
@@ -1266,11 +1283,13 @@ const file_pinfold_gateway_v1_trading_proto_rawDesc = "" +
 	"\x12VisitPlaceResponse\x12\x18\n" +
 	"\aedition\x18\x01 \x01(\rR\aedition\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\rR\x06number\x12\x14\n" +
-	"\x05again\x18\x03 \x01(\bR\x05again\"l\n" +
+	"\x05again\x18\x03 \x01(\bR\x05again\"\x8b\x01\n" +
 	"\x10MakeOfferRequest\x12\x16\n" +
 	"\x06friend\x18\x01 \x01(\tR\x06friend\x12(\n" +
 	"\x04copy\x18\x02 \x01(\v2\x14.pinfold.log.v1.CopyR\x04copy\x12\x16\n" +
-	"\x06wanted\x18\x03 \x01(\rR\x06wanted\"B\n" +
+	"\x06wanted\x18\x03 \x01(\rR\x06wanted\x12\x1d\n" +
+	"\n" +
+	"request_id\x18\x04 \x01(\tR\trequestId\"B\n" +
 	"\x12AnswerOfferRequest\x12\x14\n" +
 	"\x05offer\x18\x01 \x01(\x04R\x05offer\x12\x16\n" +
 	"\x06accept\x18\x02 \x01(\bR\x06accept2\xa8\x05\n" +

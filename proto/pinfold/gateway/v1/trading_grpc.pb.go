@@ -39,6 +39,9 @@ const (
 // Every command can be repeated safely. A refused command changes nothing. It fails with `TRADE_REFUSED`, and the
 // metadata `refusal` names a `pinfold.log.v1.TradeRefusal` without its prefix, such as `DAILY_LIMIT`. Commands also fail
 // with `CLOSED` after closing, and with `SUSPENDED` for a suspended wearer.
+//
+// Three more refusals end with time: `JUST_DECLINED` and `OFFERS_PAUSED` (docs/reference/limits.md), and `YOUNG_SESSION`
+// (docs/reference/accounts.md). Their metadata has the end (`due_ms`) and the remaining time (`wait_ms`).
 type TradingServiceClient interface {
 	// ListEditions returns the event's series and places, and how many copies of each edition exist.
 	ListEditions(ctx context.Context, in *ListEditionsRequest, opts ...grpc.CallOption) (*Editions, error)
@@ -148,6 +151,9 @@ func (c *tradingServiceClient) AnswerOffer(ctx context.Context, in *AnswerOfferR
 // Every command can be repeated safely. A refused command changes nothing. It fails with `TRADE_REFUSED`, and the
 // metadata `refusal` names a `pinfold.log.v1.TradeRefusal` without its prefix, such as `DAILY_LIMIT`. Commands also fail
 // with `CLOSED` after closing, and with `SUSPENDED` for a suspended wearer.
+//
+// Three more refusals end with time: `JUST_DECLINED` and `OFFERS_PAUSED` (docs/reference/limits.md), and `YOUNG_SESSION`
+// (docs/reference/accounts.md). Their metadata has the end (`due_ms`) and the remaining time (`wait_ms`).
 type TradingServiceServer interface {
 	// ListEditions returns the event's series and places, and how many copies of each edition exist.
 	ListEditions(context.Context, *ListEditionsRequest) (*Editions, error)

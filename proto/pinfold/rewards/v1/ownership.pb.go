@@ -1076,12 +1076,13 @@ func (b0 Spares_builder) Build() *Spares {
 }
 
 type GetOutcomeRequest struct {
-	state              protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Command []byte                 `protobuf:"bytes,1,opt,name=command,proto3"`
-	xxx_hidden_Seq     uint64                 `protobuf:"varint,2,opt,name=seq,proto3"`
-	xxx_hidden_MinSeq  uint64                 `protobuf:"varint,3,opt,name=min_seq,json=minSeq,proto3"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	state                  protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Command     []byte                 `protobuf:"bytes,1,opt,name=command,proto3"`
+	xxx_hidden_Seq         uint64                 `protobuf:"varint,2,opt,name=seq,proto3"`
+	xxx_hidden_MinSeq      uint64                 `protobuf:"varint,3,opt,name=min_seq,json=minSeq,proto3"`
+	xxx_hidden_OfferedFrom uint64                 `protobuf:"varint,4,opt,name=offered_from,json=offeredFrom,proto3"`
+	unknownFields          protoimpl.UnknownFields
+	sizeCache              protoimpl.SizeCache
 }
 
 func (x *GetOutcomeRequest) Reset() {
@@ -1130,6 +1131,13 @@ func (x *GetOutcomeRequest) GetMinSeq() uint64 {
 	return 0
 }
 
+func (x *GetOutcomeRequest) GetOfferedFrom() uint64 {
+	if x != nil {
+		return x.xxx_hidden_OfferedFrom
+	}
+	return 0
+}
+
 func (x *GetOutcomeRequest) SetCommand(v []byte) {
 	if v == nil {
 		v = []byte{}
@@ -1145,6 +1153,10 @@ func (x *GetOutcomeRequest) SetMinSeq(v uint64) {
 	x.xxx_hidden_MinSeq = v
 }
 
+func (x *GetOutcomeRequest) SetOfferedFrom(v uint64) {
+	x.xxx_hidden_OfferedFrom = v
+}
+
 type GetOutcomeRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -1154,6 +1166,8 @@ type GetOutcomeRequest_builder struct {
 	Seq uint64
 	// Wait until the response reflects this log sequence.
 	MinSeq uint64
+	// If this is set, an offer is also done if an equal one was made at this log sequence or later, and has ended.
+	OfferedFrom uint64
 }
 
 func (b0 GetOutcomeRequest_builder) Build() *GetOutcomeRequest {
@@ -1163,6 +1177,7 @@ func (b0 GetOutcomeRequest_builder) Build() *GetOutcomeRequest {
 	x.xxx_hidden_Command = b.Command
 	x.xxx_hidden_Seq = b.Seq
 	x.xxx_hidden_MinSeq = b.MinSeq
+	x.xxx_hidden_OfferedFrom = b.OfferedFrom
 	return m0
 }
 
@@ -1364,11 +1379,12 @@ const file_pinfold_rewards_v1_ownership_proto_rawDesc = "" +
 	"\x06Spares\x12\x16\n" +
 	"\x06wearer\x18\x01 \x01(\tR\x06wearer\x12\x10\n" +
 	"\x03has\x18\x02 \x03(\rR\x03has\x12\x14\n" +
-	"\x05lacks\x18\x03 \x03(\rR\x05lacks\"X\n" +
+	"\x05lacks\x18\x03 \x03(\rR\x05lacks\"{\n" +
 	"\x11GetOutcomeRequest\x12\x18\n" +
 	"\acommand\x18\x01 \x01(\fR\acommand\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x17\n" +
-	"\amin_seq\x18\x03 \x01(\x04R\x06minSeq\"\xde\x01\n" +
+	"\amin_seq\x18\x03 \x01(\x04R\x06minSeq\x12!\n" +
+	"\foffered_from\x18\x04 \x01(\x04R\vofferedFrom\"\xde\x01\n" +
 	"\x12GetOutcomeResponse\x12\x12\n" +
 	"\x04done\x18\x01 \x01(\bR\x04done\x126\n" +
 	"\arefusal\x18\x02 \x01(\x0e2\x1c.pinfold.log.v1.TradeRefusalR\arefusal\x12\x18\n" +

@@ -1188,15 +1188,17 @@ func (b0 Turn_builder) Build() *Turn {
 
 // Session is the vault record `session.<id>`, which stores one app's login to a wearer's account.
 type Session struct {
-	state                 protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Wearer     []byte                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
-	xxx_hidden_Pin        []byte                 `protobuf:"bytes,2,opt,name=pin,proto3"`
-	xxx_hidden_Thumbprint []byte                 `protobuf:"bytes,3,opt,name=thumbprint,proto3"`
-	xxx_hidden_Made       int64                  `protobuf:"varint,4,opt,name=made,proto3"`
-	xxx_hidden_Used       int64                  `protobuf:"varint,5,opt,name=used,proto3"`
-	xxx_hidden_Renewals   *[]*Renewal            `protobuf:"bytes,6,rep,name=renewals,proto3"`
-	unknownFields         protoimpl.UnknownFields
-	sizeCache             protoimpl.SizeCache
+	state                     protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Wearer         []byte                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
+	xxx_hidden_Pin            []byte                 `protobuf:"bytes,2,opt,name=pin,proto3"`
+	xxx_hidden_Thumbprint     []byte                 `protobuf:"bytes,3,opt,name=thumbprint,proto3"`
+	xxx_hidden_Made           int64                  `protobuf:"varint,4,opt,name=made,proto3"`
+	xxx_hidden_Used           int64                  `protobuf:"varint,5,opt,name=used,proto3"`
+	xxx_hidden_Renewals       *[]*Renewal            `protobuf:"bytes,6,rep,name=renewals,proto3"`
+	xxx_hidden_TradingAllowed bool                   `protobuf:"varint,7,opt,name=trading_allowed,json=tradingAllowed,proto3"`
+	xxx_hidden_OfferRequests  *[]*OfferRequest       `protobuf:"bytes,8,rep,name=offer_requests,json=offerRequests,proto3"`
+	unknownFields             protoimpl.UnknownFields
+	sizeCache                 protoimpl.SizeCache
 }
 
 func (x *Session) Reset() {
@@ -1268,6 +1270,22 @@ func (x *Session) GetRenewals() []*Renewal {
 	return nil
 }
 
+func (x *Session) GetTradingAllowed() bool {
+	if x != nil {
+		return x.xxx_hidden_TradingAllowed
+	}
+	return false
+}
+
+func (x *Session) GetOfferRequests() []*OfferRequest {
+	if x != nil {
+		if x.xxx_hidden_OfferRequests != nil {
+			return *x.xxx_hidden_OfferRequests
+		}
+	}
+	return nil
+}
+
 func (x *Session) SetWearer(v []byte) {
 	if v == nil {
 		v = []byte{}
@@ -1301,6 +1319,14 @@ func (x *Session) SetRenewals(v []*Renewal) {
 	x.xxx_hidden_Renewals = &v
 }
 
+func (x *Session) SetTradingAllowed(v bool) {
+	x.xxx_hidden_TradingAllowed = v
+}
+
+func (x *Session) SetOfferRequests(v []*OfferRequest) {
+	x.xxx_hidden_OfferRequests = &v
+}
+
 type Session_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -1316,6 +1342,10 @@ type Session_builder struct {
 	Used int64
 	// The renewals of the session's access token in the last 15 minutes. They are stored to detect replayed requests.
 	Renewals []*Renewal
+	// Whether an older session or the help desk has allowed this session to trade every pin while it is young.
+	TradingAllowed bool
+	// The latest `MakeOffer` calls that had a request id, oldest first.
+	OfferRequests []*OfferRequest
 }
 
 func (b0 Session_builder) Build() *Session {
@@ -1328,6 +1358,85 @@ func (b0 Session_builder) Build() *Session {
 	x.xxx_hidden_Made = b.Made
 	x.xxx_hidden_Used = b.Used
 	x.xxx_hidden_Renewals = &b.Renewals
+	x.xxx_hidden_TradingAllowed = b.TradingAllowed
+	x.xxx_hidden_OfferRequests = &b.OfferRequests
+	return m0
+}
+
+// OfferRequest lets a retry of `MakeOffer` find the first call's offer.
+type OfferRequest struct {
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Hash    []byte                 `protobuf:"bytes,1,opt,name=hash,proto3"`
+	xxx_hidden_FromSeq uint64                 `protobuf:"varint,2,opt,name=from_seq,json=fromSeq,proto3"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *OfferRequest) Reset() {
+	*x = OfferRequest{}
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OfferRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OfferRequest) ProtoMessage() {}
+
+func (x *OfferRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *OfferRequest) GetHash() []byte {
+	if x != nil {
+		return x.xxx_hidden_Hash
+	}
+	return nil
+}
+
+func (x *OfferRequest) GetFromSeq() uint64 {
+	if x != nil {
+		return x.xxx_hidden_FromSeq
+	}
+	return 0
+}
+
+func (x *OfferRequest) SetHash(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Hash = v
+}
+
+func (x *OfferRequest) SetFromSeq(v uint64) {
+	x.xxx_hidden_FromSeq = v
+}
+
+type OfferRequest_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// A hash of the epoch, the terms and the request id, 16 bytes.
+	Hash []byte
+	// The lowest log sequence that the offer can have.
+	FromSeq uint64
+}
+
+func (b0 OfferRequest_builder) Build() *OfferRequest {
+	m0 := &OfferRequest{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Hash = b.Hash
+	x.xxx_hidden_FromSeq = b.FromSeq
 	return m0
 }
 
@@ -1342,7 +1451,7 @@ type Renewal struct {
 
 func (x *Renewal) Reset() {
 	*x = Renewal{}
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[10]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1354,7 +1463,7 @@ func (x *Renewal) String() string {
 func (*Renewal) ProtoMessage() {}
 
 func (x *Renewal) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[10]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1442,7 +1551,7 @@ type Code struct {
 
 func (x *Code) Reset() {
 	*x = Code{}
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[11]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1454,7 +1563,7 @@ func (x *Code) String() string {
 func (*Code) ProtoMessage() {}
 
 func (x *Code) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[11]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1883,7 +1992,7 @@ type Move struct {
 
 func (x *Move) Reset() {
 	*x = Move{}
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[12]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1895,7 +2004,7 @@ func (x *Move) String() string {
 func (*Move) ProtoMessage() {}
 
 func (x *Move) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[12]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1963,7 +2072,7 @@ type Act struct {
 
 func (x *Act) Reset() {
 	*x = Act{}
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[13]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1975,7 +2084,7 @@ func (x *Act) String() string {
 func (*Act) ProtoMessage() {}
 
 func (x *Act) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[13]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2146,7 +2255,7 @@ const file_pinfold_vault_v1_vault_proto_rawDesc = "" +
 	"\x06Phones\x12\x12\n" +
 	"\x04pins\x18\x01 \x03(\fR\x04pins\"\x18\n" +
 	"\x04Turn\x12\x10\n" +
-	"\x03run\x18\x01 \x01(\fR\x03run\"\xb2\x01\n" +
+	"\x03run\x18\x01 \x01(\fR\x03run\"\xa2\x02\n" +
 	"\aSession\x12\x16\n" +
 	"\x06wearer\x18\x01 \x01(\fR\x06wearer\x12\x10\n" +
 	"\x03pin\x18\x02 \x01(\fR\x03pin\x12\x1e\n" +
@@ -2155,7 +2264,12 @@ const file_pinfold_vault_v1_vault_proto_rawDesc = "" +
 	"thumbprint\x12\x12\n" +
 	"\x04made\x18\x04 \x01(\x03R\x04made\x12\x12\n" +
 	"\x04used\x18\x05 \x01(\x03R\x04used\x125\n" +
-	"\brenewals\x18\x06 \x03(\v2\x19.pinfold.vault.v1.RenewalR\brenewals\"5\n" +
+	"\brenewals\x18\x06 \x03(\v2\x19.pinfold.vault.v1.RenewalR\brenewals\x12'\n" +
+	"\x0ftrading_allowed\x18\a \x01(\bR\x0etradingAllowed\x12E\n" +
+	"\x0eoffer_requests\x18\b \x03(\v2\x1e.pinfold.vault.v1.OfferRequestR\rofferRequests\"=\n" +
+	"\fOfferRequest\x12\x12\n" +
+	"\x04hash\x18\x01 \x01(\fR\x04hash\x12\x19\n" +
+	"\bfrom_seq\x18\x02 \x01(\x04R\afromSeq\"5\n" +
 	"\aRenewal\x12\x16\n" +
 	"\x06random\x18\x01 \x01(\fR\x06random\x12\x12\n" +
 	"\x04time\x18\x02 \x01(\x03R\x04time\"\xa3\x05\n" +
@@ -2224,7 +2338,7 @@ const file_pinfold_vault_v1_vault_proto_rawDesc = "" +
 	"\x0eACT_STATE_DONE\x10\x04B(Z&pinfold/proto/pinfold/vault/v1;vaultv1b\x06proto3"
 
 var file_pinfold_vault_v1_vault_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_pinfold_vault_v1_vault_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
+var file_pinfold_vault_v1_vault_proto_msgTypes = make([]protoimpl.MessageInfo, 15)
 var file_pinfold_vault_v1_vault_proto_goTypes = []any{
 	(CodeKind)(0),            // 0: pinfold.vault.v1.CodeKind
 	(ActKind)(0),             // 1: pinfold.vault.v1.ActKind
@@ -2239,27 +2353,29 @@ var file_pinfold_vault_v1_vault_proto_goTypes = []any{
 	(*Phones)(nil),           // 10: pinfold.vault.v1.Phones
 	(*Turn)(nil),             // 11: pinfold.vault.v1.Turn
 	(*Session)(nil),          // 12: pinfold.vault.v1.Session
-	(*Renewal)(nil),          // 13: pinfold.vault.v1.Renewal
-	(*Code)(nil),             // 14: pinfold.vault.v1.Code
-	(*Move)(nil),             // 15: pinfold.vault.v1.Move
-	(*Act)(nil),              // 16: pinfold.vault.v1.Act
-	(*Complaint)(nil),        // 17: pinfold.vault.v1.Complaint
+	(*OfferRequest)(nil),     // 13: pinfold.vault.v1.OfferRequest
+	(*Renewal)(nil),          // 14: pinfold.vault.v1.Renewal
+	(*Code)(nil),             // 15: pinfold.vault.v1.Code
+	(*Move)(nil),             // 16: pinfold.vault.v1.Move
+	(*Act)(nil),              // 17: pinfold.vault.v1.Act
+	(*Complaint)(nil),        // 18: pinfold.vault.v1.Complaint
 }
 var file_pinfold_vault_v1_vault_proto_depIdxs = []int32{
 	5,  // 0: pinfold.vault.v1.Keys.living:type_name -> pinfold.vault.v1.Key
 	5,  // 1: pinfold.vault.v1.Card.key:type_name -> pinfold.vault.v1.Key
 	7,  // 2: pinfold.vault.v1.Card.invitation:type_name -> pinfold.vault.v1.Invitation
-	17, // 3: pinfold.vault.v1.Card.complaint:type_name -> pinfold.vault.v1.Complaint
-	13, // 4: pinfold.vault.v1.Session.renewals:type_name -> pinfold.vault.v1.Renewal
-	0,  // 5: pinfold.vault.v1.Code.kind:type_name -> pinfold.vault.v1.CodeKind
-	15, // 6: pinfold.vault.v1.Code.move:type_name -> pinfold.vault.v1.Move
-	1,  // 7: pinfold.vault.v1.Act.kind:type_name -> pinfold.vault.v1.ActKind
-	2,  // 8: pinfold.vault.v1.Act.state:type_name -> pinfold.vault.v1.ActState
-	9,  // [9:9] is the sub-list for method output_type
-	9,  // [9:9] is the sub-list for method input_type
-	9,  // [9:9] is the sub-list for extension type_name
-	9,  // [9:9] is the sub-list for extension extendee
-	0,  // [0:9] is the sub-list for field type_name
+	18, // 3: pinfold.vault.v1.Card.complaint:type_name -> pinfold.vault.v1.Complaint
+	14, // 4: pinfold.vault.v1.Session.renewals:type_name -> pinfold.vault.v1.Renewal
+	13, // 5: pinfold.vault.v1.Session.offer_requests:type_name -> pinfold.vault.v1.OfferRequest
+	0,  // 6: pinfold.vault.v1.Code.kind:type_name -> pinfold.vault.v1.CodeKind
+	16, // 7: pinfold.vault.v1.Code.move:type_name -> pinfold.vault.v1.Move
+	1,  // 8: pinfold.vault.v1.Act.kind:type_name -> pinfold.vault.v1.ActKind
+	2,  // 9: pinfold.vault.v1.Act.state:type_name -> pinfold.vault.v1.ActState
+	10, // [10:10] is the sub-list for method output_type
+	10, // [10:10] is the sub-list for method input_type
+	10, // [10:10] is the sub-list for extension type_name
+	10, // [10:10] is the sub-list for extension extendee
+	0,  // [0:10] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_vault_v1_vault_proto_init() }
@@ -2274,7 +2390,7 @@ func file_pinfold_vault_v1_vault_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_vault_v1_vault_proto_rawDesc), len(file_pinfold_vault_v1_vault_proto_rawDesc)),
 			NumEnums:      3,
-			NumMessages:   14,
+			NumMessages:   15,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

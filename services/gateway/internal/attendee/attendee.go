@@ -46,7 +46,7 @@ type API struct {
 func New(app *core.App) *API {
 	h := &API{app: app, accountHandler: &account.Handler{App: app}, socialHandler: social.New(app), progressHandler: &progress.Handler{App: app}}
 	h.email = email.New(app, h.accountHandler)
-	h.trade = &trade.Handler{App: app}
+	h.trade = trade.New(app)
 	h.updates = updates.New(updates.Options{
 		App: app, Account: h.accountHandler, Social: h.socialHandler, Progress: h.progressHandler, Email: h.email, Trade: h.trade,
 	})

@@ -65,7 +65,7 @@ func (h *Handler) FindWearer(ctx context.Context, req *gatewayv1.FindWearerReque
 	if err := h.Vault.Ready(); err != nil {
 		return nil, rpcerr.FromVault(err)
 	}
-	b.Sessions = h.Auth.ListSessions(found.Wearer, fact.SessionID{})
+	b.Sessions = h.Sessions(ctx, found.Wearer, fact.SessionID{})
 	friends, err := h.Services.Tap.ListFriends(ctx, tapv1.ListFriendsRequest_builder{Wearer: b.Wearer, PageSize: 1}.Build())
 	b.Friends = friends.GetTotal()
 	return b.Build(), err

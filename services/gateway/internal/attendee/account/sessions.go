@@ -98,7 +98,7 @@ func (h *Handler) ListSessions(ctx context.Context, _ *gatewayv1.ListSessionsReq
 		return nil, rpcerr.FromVault(err)
 	}
 	t := gate.CallerOf(ctx).Token
-	return gatewayv1.ListSessionsResponse_builder{Sessions: h.Auth.ListSessions(t.Wearer, t.Session)}.Build(), nil
+	return gatewayv1.ListSessionsResponse_builder{Sessions: h.Sessions(ctx, t.Wearer, t.Session)}.Build(), nil
 }
 
 // EndSession implements GatewayService.

@@ -11,7 +11,6 @@ import (
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/gate"
-	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/storage/view"
 	"pinfold/internal/vault/restrictionstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
@@ -28,6 +27,14 @@ type Handler struct {
 	gatewayv1.UnsafeTradingServiceServer
 	gatewayv1.UnsafeParticipantServiceServer
 	*core.App
+	pauses pauses
+}
+
+// New returns a Handler, which follows the offers that the hub reads.
+func New(app *core.App) *Handler {
+	h := &Handler{App: app, pauses: newPauses(app.Now)}
+	app.Hub.OnFact = h.pauses.observe
+	return h
 }
 
 // A trader is a caller who may submit a command now.
@@ -127,25 +134,6 @@ func (h *Handler) withEpoch(o *rewardsv1.TradeOffer) *rewardsv1.TradeOffer {
 	return o
 }
 
-// MakeOffer implements TradingService.
-func (h *Handler) MakeOffer(ctx context.Context, req *gatewayv1.MakeOfferRequest) (*rewardsv1.TradeOffer, error) {
-	friend, err := serve.Wearer("friend", req.GetFriend())
-	if err != nil {
-		return nil, err
-	}
-	t, err := h.admit(ctx, h.Now())
-	if err != nil {
-		return nil, err
-	}
-	if err := h.checkPartner(ctx, t.wearer, friend); err != nil {
-		return nil, err
-	}
-	outcome, _, err := h.Editions.Submit(ctx, fact.CopyOffered{
-		Wearer: t.wearer, Friend: friend, Copy: eventlog.CopyFromProto(req.GetCopy()), Wanted: fact.EditionID(req.GetWanted()), Order: t.order,
-	})
-	return h.withEpoch(outcome.GetOffer()), err
-}
-
 // AnswerOffer implements TradingService.
 func (h *Handler) AnswerOffer(ctx context.Context, req *gatewayv1.AnswerOfferRequest) (*rewardsv1.TradeOffer, error) {
 	t, err := h.admit(ctx, h.Now())
@@ -166,6 +154,10 @@ func (h *Handler) AnswerOffer(ctx context.Context, req *gatewayv1.AnswerOfferReq
 			return nil, err
 		}
 		if err := h.checkPartner(ctx, t.wearer, sender); err != nil {
+			return nil, err
+		}
+		wanted := fact.EditionID(outcome.GetOffer().GetWanted())
+		if err := h.checkParting(ctx, parting{wearer: t.wearer, edition: wanted, accepted: req.GetOffer()}); err != nil {
 			return nil, err
 		}
 		if err := h.Choices.Prune(ctx, t.wearer, sender); err != nil {

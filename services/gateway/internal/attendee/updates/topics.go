@@ -215,7 +215,7 @@ func (r *reading) account(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	sessions := r.Auth.ListSessions(r.token.Wearer, r.token.Session)
+	sessions := r.Sessions(ctx, r.token.Wearer, r.token.Session)
 	state := gatewayv1.AccountState_builder{
 		Pins: account.GetPins(), RecoveryCodeMs: account.GetRecoveryCodeMs(), Sessions: sessions, Acts: acts.GetActs(),
 		Blocked: blocked, Attendee: invitation.GetAttendee(), YoungUntilMs: int64(r.Auth.YoungUntil(r.token.Session)),

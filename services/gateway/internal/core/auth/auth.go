@@ -307,16 +307,6 @@ func (s *Authenticator) SignedError(field string, err error) error {
 	return serve.ErrorTelling(telling, code, reason, "%s: %v", field, e)
 }
 
-// ListSessions returns the wearer's sessions, and marks asking as the current one.
-func (s *Authenticator) ListSessions(of fact.WearerID, asking fact.SessionID) (list []*gatewayv1.SessionInfo) {
-	for _, one := range sessionstore.Of(s.vault, of) {
-		list = append(list, gatewayv1.SessionInfo_builder{
-			Id: one.ID.String(), Pin: one.Pin.String(), MadeMs: int64(one.Made), UsedMs: int64(one.Used), Current: one.ID == asking,
-		}.Build())
-	}
-	return list
-}
-
 // Owns reports whether the session belongs to the wearer. It returns true for any ended session, because ending it again has no
 // effect.
 func (s *Authenticator) Owns(ctx context.Context, w fact.WearerID, id fact.SessionID) (bool, error) {

@@ -35,7 +35,9 @@ func budgetOf(command fact.Fact) Budget {
 	case fact.CopyOffered:
 		return Budget{f.Wearer, "offers", DailyOffers}
 	case fact.OfferAnswered:
-		return Budget{f.Wearer, "answers to offers", DailyCommands}
+		if f.Operator == "" {
+			return Budget{f.Wearer, "answers to offers", DailyCommands}
+		}
 	case fact.PackOpened:
 		return Budget{f.Wearer, "packs", DailyCommands}
 	case fact.PlaceVisited:

@@ -32,6 +32,8 @@ type Hub struct {
 	OnRequest func(eventlog.Message)
 	// OnTrade, if set, receives each trade and the sequence of its acceptance. It must not block or call the hub. Set it before Run.
 	OnTrade func(fact.CopiesTraded, fact.Seq)
+	// OnFact, if set, receives each fact except halves, once. It must not block or call the hub. Set it before Run.
+	OnFact func(fact.Fact)
 	// Updates holds the subscriptions of update streams.
 	Updates *Subscriptions
 
@@ -219,6 +221,9 @@ func (h *Hub) pass(ctx context.Context, m eventlog.Message) error {
 	}
 	if e.Fact != nil {
 		h.Updates.factRead(e, wearers)
+		if h.OnFact != nil {
+			h.OnFact(e.Fact)
+		}
 	}
 	if request {
 		h.Updates.requestRead(peer, m.Seq)
