@@ -51,7 +51,7 @@ func TestMidevent(t *testing.T) {
 			check(t, os.RemoveAll(filepath.Join(dir, "data", "views")))
 			serve(t, dir, want.InPlace, up)
 		})
-		subtest("restored with the key copy", func(t *testing.T, dir string) { serve(t, dir, want.Restored, restoreEvent) })
+		subtest("restored with the key copy", func(t *testing.T, dir string) { serve(t, dir, withOfferEnded(want.Restored), restoreEvent) })
 		subtest("files", func(t *testing.T, dir string) {
 			for args, output := range want.Commands {
 				compare(t, args, decode[any](t, run(t, dir, args)), output)
@@ -61,12 +61,33 @@ func TestMidevent(t *testing.T) {
 	})
 }
 
+// withOfferEnded corrects the results of a release whose restore left Ada's offer to Gus open.
+func withOfferEnded(state boardState) boardState {
+	wasOpen := false
+	for _, r := range state.Reads {
+		if offers, _ := r.Response["offers"].([]any); len(offers) > 0 {
+			r.Response["offers"], wasOpen = []any{}, true
+		}
+	}
+	for _, r := range state.Reads {
+		if events, ok := r.Response["events"].([]any); ok && wasOpen {
+			r.Response["events"] = append([]any{object{"detail": object{"offerEnding": "OFFER_ENDING_WITHDRAWN"}}}, events...)
+		}
+	}
+	omit(state.Uses["swap"], "id")
+	return state
+}
+
 // use returns the results of actions that depend on stored state that no query shows.
 func (want mideventResults) use(t *testing.T, s *server, smtp *smtptest.Server) object {
 	e := &event{t: t, server: s}
 	e.Sessions = want.Sessions
 	uses := object{}
 
+	if offers, _ := e.callAs("gus", "TradingService/GetHoldings", object{})["offers"].([]any); len(offers) == 0 { // after a restore
+		swap := want.InPlace.Uses["swap"]
+		e.callAs("ada", "TradingService/MakeOffer", object{"friend": at(swap, "recipient"), "copy": at(swap, "copy"), "wanted": at(swap, "wanted")})
+	}
 	offer := at(e.callAs("gus", "TradingService/GetHoldings", object{}), "offers", 0, "id")
 	uses["swap"] = e.callAs("gus", "TradingService/AnswerOffer", object{"offer": offer, "accept": true})
 	uses["opened pack"] = e.callAs("ada", "TradingService/OpenPack", object{"pack": 1})

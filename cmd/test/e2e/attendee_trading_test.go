@@ -69,8 +69,8 @@ func TestAttendeeTrading(t *testing.T) {
 	_, err = ben.OpenPack(ctx, 9)
 	wantRefusal(err, logv1.TradeRefusal_TRADE_REFUSAL_NO_PACK)
 
-	// Ana declines one offer, and Ben withdraws the next.
-	for _, a := range []*testAttendee{ana, ben} {
+	// Ben withdraws one offer, and Ana declines the next.
+	for _, a := range []*testAttendee{ben, ana} {
 		offer, err := ben.MakeOffer(ctx, anaID, bens[0], 0)
 		e.Must(err)
 		e.Must(a.EndOffer(ctx, offer.GetId()))

@@ -45,27 +45,29 @@ func TestRestoreTrading(t *testing.T) {
 	e.Must(erased.EraseMe(ctx))
 	newer := board.Save(eventtest.AddPlaces(0, "Newer")).GetSigns()[2]
 	var lostGifts []uint64
-	for range 6 { // five facts apart, so that offers that are three apart reuse a sequence
-		lostGifts = append(lostGifts, ben.Offer(ann, pins[0], 0))
-		e.Must(ben.Answer(lostGifts[len(lostGifts)-1], false))
+	for i := range 9 { // five facts apart, so that offers that are three apart reuse a sequence. Taking turns avoids a pause
+		from, to := i%2, 1-i%2
+		lostGifts = append(lostGifts, apps[from].Offer(apps[to], pins[to], 0))
+		e.Must(apps[from].Answer(lostGifts[i], false))
 		ben.Has(e.Befriend(t, people[0], people[1]))
 	}
 	e.Stop()
 
 	data, _ := e.Restore(backups, lost, "--withdrawals", filepath.Join(lost, "withdrawals"))
 	e.Start(data, func(c *servecmd.UpCommand) { c.Join = true })
-	for _, p := range people[:3] {
-		e.Must(e.Pair(ctx, p))
+	for i, p := range people[:3] {
+		apps[i] = e.AnotherTrader(t, p)
 	}
-	ann, ben, blocked = eventtest.AppOf(t, people[0]).Trader(), eventtest.AppOf(t, people[1]).Trader(), eventtest.AppOf(t, people[2]).Trader()
+	ann, ben, blocked = apps[0], apps[1], apps[2]
 	end, _ := e.LogEnd(t)
 	for i, app := range []eventtest.Trader{ann, ben, blocked} {
 		app.WantPins(end, pins[i])
 	}
 	restored := ann.Has(end)
-	if len(restored.GetOffers()) != 1 || restored.GetOffers()[0].GetRecipient() != ben.ID() || len(restored.GetTrades()) != 0 {
-		t.Fatalf("got %v, want only the offer to Ben, open again", restored)
+	if len(restored.GetOffers()) != 0 || len(restored.GetTrades()) != 0 {
+		t.Fatalf("got %v, want no offer and no trade", restored)
 	}
+	eventtest.WantTradeRefused(t, "an offer of the backup", ben.Answer(1<<40|swap, true), fact.TradeOfferEnded)
 	for _, pack := range []uint32{3, 4} {
 		_, err = ann.TryPack(pack)
 		eventtest.WantTradeRefused(t, "a pack number from before the restore", err, fact.TradeNoPack)
@@ -73,21 +75,21 @@ func TestRestoreTrading(t *testing.T) {
 	_, err = ann.TryVisit(newer.GetCode())
 	eventtest.WantTradeRefused(t, "a sign that is newer than the backup", err, fact.TradeUnknownEdition)
 
-	// Ben asks for Ann's pin, until his offer has the sequence of a gift that her app may still show.
-	for reused := false; !reused; {
-		offer := ben.Offer(ann, pins[1], pins[0].Edition)
+	// They ask for each other's pin, until an offer has the sequence of a gift that an app may still show.
+	for from, to, reused := 0, 1, false; !reused; from, to = to, from {
+		offer := apps[from].Offer(apps[to], pins[from], pins[to].Edition)
 		seq := offer % (1 << 40)
 		if seq > slices.Max(lostGifts) {
 			t.Fatalf("no offer has reused one of the sequences %v", lostGifts)
 		}
 		if reused = slices.Contains(lostGifts, seq); reused {
-			eventtest.WantTradeRefused(t, "a gift from before the restore", ann.Answer(seq, true), fact.TradeOfferEnded)
+			eventtest.WantTradeRefused(t, "a gift from before the restore", apps[to].Answer(seq, true), fact.TradeOfferEnded)
 			ann.WantPins(0, pins[0])
 		}
-		e.Must(ben.Answer(offer, false))
+		e.Must(apps[from].Answer(offer, false))
 	}
 
-	e.Must(ben.Answer(restored.GetOffers()[0].GetId(), true))
+	e.Must(ben.Answer(ann.Offer(ben, pins[0], pins[1].Edition), true))
 	ann.WantPins(0, append(ann.Pack(restored.GetNextPack()), pins[1])...)
 	ben.WantPins(0, pins[0])
 	if got := blocked.Visit(signs[0]); got != (fact.Copy{Edition: pins[0].Edition, Number: 2}) {
@@ -97,6 +99,55 @@ func TestRestoreTrading(t *testing.T) {
 		func(p *gatewayv1.Edition, name string) bool { return p.GetName() == name }) {
 		t.Errorf("got the places %v, want those of the backup", got)
 	}
+	e.Stop()
+	harness.VerifyStopped(t, data, harness.NewReceipts())
+}
+
+// TestRestoreRevokedSigns restores a backup from while trading was off. Since then, a gift was withdrawn, a sign was replaced twice, and
+// a place was removed.
+func TestRestoreRevokedSigns(t *testing.T) {
+	t.Parallel()
+	lost, backups := t.TempDir(), filepath.Join(t.TempDir(), "backups")
+	e := &harness.CodeEvent{T: t}
+	e.Start(lost)
+	board := eventtest.NewTradingBoard(t, e.Organiser(t))
+	revoked := board.Save(eventtest.AddPlaces(0, "Leaked", "Removed")).GetSigns()
+	people := eventtest.People(1, 2)
+	e.Enrol(t, people...)
+	ann, ben := eventtest.AppOf(t, people[0]).Trader(), eventtest.AppOf(t, people[1]).Trader()
+	ann.Has(e.Befriend(t, people[0], people[1]))
+	gift := ann.Offer(ben, ann.Visit(revoked[0]), 0)
+	board.Save(func(e *gatewayv1.Editions) { e.SetOn(false) })
+	harness.MustRun(t, "backup", "--data", lost, "--out", backups)
+
+	replace := func() *gatewayv1.Sign {
+		req := board.Edit(func(e *gatewayv1.Editions) {
+			e.SetOn(true)
+			e.SetPlaces(e.GetPlaces()[:1])
+		})
+		req.SetReplaceCodes([]uint32{revoked[0].GetEdition()})
+		setup, err := board.SaveTrading(t.Context(), req)
+		e.Must(err)
+		return setup.GetSigns()[0]
+	}
+	revoked = append(revoked, replace())
+	printed := replace()
+	e.Must(ann.Answer(gift, false))
+	e.Stop()
+
+	data, _ := e.Restore(backups, lost, "--withdrawals", filepath.Join(lost, "withdrawals"))
+	e.Start(data, func(c *servecmd.UpCommand) { c.Join = true })
+	board, ben = eventtest.NewTradingBoard(t, e.Organiser(t)), e.AnotherTrader(t, people[1])
+	if got := board.Get(0); got.GetEditions().GetOn() || got.GetSigns()[1].GetCode() != "" {
+		t.Errorf("got %v, want trading off, and no code for the removed place", got)
+	}
+	board.Save(func(e *gatewayv1.Editions) { e.SetOn(true) })
+	eventtest.WantTradeRefused(t, "the withdrawn gift", ben.Answer(1<<40|gift, true), fact.TradeOfferEnded)
+	for _, sign := range revoked {
+		_, err := ben.TryVisit(sign.GetCode())
+		eventtest.WantTradeRefused(t, "a revoked sign", err, fact.TradeUnknownEdition)
+	}
+	ben.WantPins(0, ben.Visit(printed))
 	e.Stop()
 	harness.VerifyStopped(t, data, harness.NewReceipts())
 }

@@ -24,14 +24,19 @@ func TestOffersPerDay(t *testing.T) {
 	ann := f.join(t, 0, f.red)
 	ben := f.join(t, 0, f.blue, ann)
 	cho := f.join(t, 0, nil, ann)
-	var sessions []eventtest.Trader
+	var sessions, bens []eventtest.Trader
 	for range 12 {
-		eventtest.NoError(t, f.at[0].Pair(ctx, ann.person))
-		sessions = append(sessions, eventtest.AppOf(t, ann.person).Trader())
+		sessions = append(sessions, f.at[0].AnotherTrader(t, ann.person))
+	}
+	for range 3 {
+		bens = append(bens, f.at[0].AnotherTrader(t, ben.person))
 	}
 	for i := range commit.DailyOffers {
 		s := sessions[i%len(sessions)]
 		eventtest.NoError(t, s.Answer(s.Offer(ben.Trader, ann.pin, 0), false))
+		if b := bens[i%len(bens)]; i%4 == 3 { // his offer ends her pause
+			eventtest.NoError(t, b.Answer(b.Offer(ann.Trader, ben.pin, 0), false))
+		}
 	}
 	for _, s := range sessions {
 		_, err := s.TryOffer(ben.Trader, ann.pin, 0)
