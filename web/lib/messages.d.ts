@@ -2862,6 +2862,7 @@ export interface TradingSetup {
 	limitsFixed: boolean;
 	openJoining: boolean;
 	finished: boolean;
+	saved: boolean;
 }
 
 export interface UnblockRequest {

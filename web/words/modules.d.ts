@@ -555,6 +555,7 @@ declare module "*/words/board/overview.js" {
 		"lastBackup": Template<"when">;
 		"mayChange": Template<"time">;
 		"notJoined": Template<"n">;
+		"rareFor": Template<"n">;
 		"request": Template<"request">;
 		"sending": Template<"n">;
 		"states": Phrases<"done" | "next" | "todo">;
@@ -578,11 +579,12 @@ declare module "*/words/board/overview.js" {
 			"send": [string, string];
 			"server": [string, string];
 			"spare": [string, string];
+			"trading": [string, string];
 			"wall": [string, string];
 			"winners": [string, string];
 		};
 		"unsent": Template<"n">;
-	} & Phrases<"after" | "askVolunteer" | "before" | "calm" | "copyLink" | "during" | "getReady" | "invited" | "joined" | "localTrial" | "mailed" | "met" | "needsAttention" | "noTapsYet" | "onlyGuests" | "openWall" | "orPoster" | "places" | "realAccount" | "scan" | "toGuests" | "trialQR" | "tryIt" | "whySpare">;
+	} & Phrases<"after" | "askVolunteer" | "before" | "calm" | "copyLink" | "during" | "getReady" | "invited" | "joined" | "localTrial" | "mailed" | "met" | "needsAttention" | "noTapsYet" | "onlyGuests" | "openWall" | "orPoster" | "places" | "realAccount" | "scan" | "toGuests" | "tradingOff" | "trialQR" | "tryIt" | "whySpare">;
 	export default words;
 }
 
@@ -590,6 +592,7 @@ declare module "*/words/board/poster.js" {
 	const words: {
 		"badCap": Template<"max">;
 		"joined": Template<"cap" | "joined">;
+		"limitedPlaces": Template<"n">;
 		"limits": [string, string, string];
 		"littleRoom": Template<"room">;
 		"means": Phrases<"closed" | "full" | "off" | "on" | "paused">;
@@ -767,20 +770,27 @@ declare module "*/words/board/trading.js" {
 		"issued": Template<"n">;
 		"issuedOf": Template<"issued" | "limit">;
 		"left": Template<"limit" | "n">;
+		"limitBegins": Template<"name" | "to">;
+		"limitFalls": Template<"from" | "name" | "to">;
 		"limitRaised": Template<"limit">;
 		"limitTooLow": Template<"issued">;
+		"moreGuests": Template<"n">;
 		"noPublicURL": Template<"host">;
+		"pinExists": Template<"name" | "series">;
 		"position": Template<"n" | "series">;
+		"release": [string, string];
 		"removeAsk": Template<"name">;
 		"replaceAsk": Template<"name">;
 		"seriesNumber": Template<"n">;
 		"setup": {
+			"follows": Template<"attendees" | "series">;
 			"placesLost": Template<"n">;
 			"size": Template<"attendees" | "series">;
 			"smaller": Template<"attendees" | "series">;
-		} & Phrases<"daysMove" | "daysStay" | "hasCopies" | "noDates" | "replace" | "turnOn">;
+		} & Phrases<"daysMove" | "daysStay" | "hasCopies" | "noDates" | "owned" | "replace" | "turnOn">;
+		"twinOf": Template<"name">;
 		"visits": Template<"n">;
-	} & Phrases<"addPlace" | "addSeries" | "attendees" | "attendeesHint" | "badDay" | "badDays" | "badDesign" | "badName" | "edit" | "everyDay" | "firstDay" | "gone" | "hasCopies" | "isOff" | "isOn" | "language" | "lastDay" | "limit" | "limitFixed" | "localLink" | "name" | "newPlace" | "noCode" | "noName" | "olderReleases" | "outside" | "packSize" | "packs" | "packsHint" | "packsPerDay" | "pinLimitHint" | "placeDaysHint" | "placeExample" | "placeKept" | "placeLimitHint" | "placeLoss" | "places" | "placesHint" | "print" | "printAll" | "rare" | "remove" | "removePlace" | "removeSeries" | "removed" | "replace" | "replaceCode" | "replaceMeans" | "replaced" | "savePacks" | "series" | "seriesDaysHint" | "seriesHint" | "seriesKept" | "seriesLoss" | "setLimits" | "start" | "startHint" | "startTitle" | "takenName" | "tooMany" | "turnOff" | "turnOn" | "waitingPacks">;
+	} & Phrases<"addPictures" | "addPin" | "addPlace" | "addSeries" | "attendees" | "attendeesFixed" | "attendeesHint" | "audited" | "badDay" | "badDays" | "badDesign" | "badName" | "dropHint" | "edit" | "everyDay" | "finished" | "firstDay" | "fromPictures" | "gone" | "hasCopies" | "isBack" | "isOff" | "isOn" | "isWithdrawn" | "language" | "lastDay" | "limit" | "limitAsk" | "limitConfirm" | "limitFinal" | "limitFixed" | "localLink" | "name" | "newPlace" | "noCode" | "noCommon" | "noName" | "notUpgraded" | "olderReleases" | "openJoining" | "outside" | "pace" | "paceAsk" | "paceConfirm" | "paceMeans" | "packSize" | "packs" | "packsHint" | "packsPerDay" | "pinLimitHint" | "pinLoss" | "placeDaysHint" | "placeExample" | "placeKept" | "placeLimitHint" | "placeLoss" | "places" | "placesHint" | "print" | "printAll" | "putBack" | "rare" | "rarePins" | "releaseTitle" | "remove" | "removePin" | "removePlace" | "removeSeries" | "removed" | "replace" | "replaceCode" | "replaceMeans" | "replaced" | "retry" | "savePacks" | "series" | "seriesDaysHint" | "seriesHint" | "seriesLoss" | "setLimits" | "start" | "startHint" | "startTitle" | "staysCommon" | "takenName" | "tooMany" | "turnOff" | "turnOn" | "twin" | "upgradeFirst" | "waitingPacks" | "weighted" | "withdraw" | "withdrawn">;
 	export default words;
 }
 

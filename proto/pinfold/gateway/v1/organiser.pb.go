@@ -813,6 +813,7 @@ type TradingSetup struct {
 	xxx_hidden_LimitsFixed bool                   `protobuf:"varint,7,opt,name=limits_fixed,json=limitsFixed,proto3"`
 	xxx_hidden_OpenJoining bool                   `protobuf:"varint,8,opt,name=open_joining,json=openJoining,proto3"`
 	xxx_hidden_Finished    bool                   `protobuf:"varint,9,opt,name=finished,proto3"`
+	xxx_hidden_Saved       bool                   `protobuf:"varint,10,opt,name=saved,proto3"`
 	unknownFields          protoimpl.UnknownFields
 	sizeCache              protoimpl.SizeCache
 }
@@ -907,6 +908,13 @@ func (x *TradingSetup) GetFinished() bool {
 	return false
 }
 
+func (x *TradingSetup) GetSaved() bool {
+	if x != nil {
+		return x.xxx_hidden_Saved
+	}
+	return false
+}
+
 func (x *TradingSetup) SetVersion(v string) {
 	x.xxx_hidden_Version = v
 }
@@ -943,6 +951,10 @@ func (x *TradingSetup) SetFinished(v bool) {
 	x.xxx_hidden_Finished = v
 }
 
+func (x *TradingSetup) SetSaved(v bool) {
+	x.xxx_hidden_Saved = v
+}
+
 func (x *TradingSetup) HasEditions() bool {
 	if x == nil {
 		return false
@@ -975,6 +987,8 @@ type TradingSetup_builder struct {
 	OpenJoining bool
 	// Whether the event has finished, so that `SaveTrading` fails with `CLOSED`.
 	Finished bool
+	// Whether an organiser has ever saved the set-up.
+	Saved bool
 }
 
 func (b0 TradingSetup_builder) Build() *TradingSetup {
@@ -990,6 +1004,7 @@ func (b0 TradingSetup_builder) Build() *TradingSetup {
 	x.xxx_hidden_LimitsFixed = b.LimitsFixed
 	x.xxx_hidden_OpenJoining = b.OpenJoining
 	x.xxx_hidden_Finished = b.Finished
+	x.xxx_hidden_Saved = b.Saved
 	return m0
 }
 
@@ -1268,7 +1283,7 @@ const file_pinfold_gateway_v1_organiser_proto_rawDesc = "" +
 	"\x13CorrectNameResponse\"_\n" +
 	"\x11GetTradingRequest\x12\x1c\n" +
 	"\tattendees\x18\x01 \x01(\rR\tattendees\x12,\n" +
-	"\x04draw\x18\x02 \x01(\x0e2\x18.pinfold.gateway.v1.DrawR\x04draw\"\xc4\x02\n" +
+	"\x04draw\x18\x02 \x01(\x0e2\x18.pinfold.gateway.v1.DrawR\x04draw\"\xda\x02\n" +
 	"\fTradingSetup\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\tR\aversion\x12\x18\n" +
 	"\aadopted\x18\x02 \x01(\bR\aadopted\x128\n" +
@@ -1278,7 +1293,9 @@ const file_pinfold_gateway_v1_organiser_proto_rawDesc = "" +
 	"\x06guests\x18\x06 \x01(\rR\x06guests\x12!\n" +
 	"\flimits_fixed\x18\a \x01(\bR\vlimitsFixed\x12!\n" +
 	"\fopen_joining\x18\b \x01(\bR\vopenJoining\x12\x1a\n" +
-	"\bfinished\x18\t \x01(\bR\bfinished\"`\n" +
+	"\bfinished\x18\t \x01(\bR\bfinished\x12\x14\n" +
+	"\x05saved\x18\n" +
+	" \x01(\bR\x05saved\"`\n" +
 	"\x04Sign\x12\x18\n" +
 	"\aedition\x18\x01 \x01(\rR\aedition\x12\x12\n" +
 	"\x04code\x18\x02 \x01(\tR\x04code\x12\x12\n" +

@@ -41,7 +41,7 @@ function tradingStep(setup) {
 	if (!setup?.adopted) return { ...step, need: "later" };
 	if (!setup.editions?.on) return { ...step, done: true, text: words.tradingOff };
 	const n = eventSize(setup);
-	const done = setup.limitsFixed || (setup.editions.paced ? setup.attendees > 0 || setup.guests >= n : setup.guests <= n);
+	const done = setup.limitsFixed || (setup.editions.paced ? setup.saved || setup.guests >= n : setup.guests <= n);
 	return { ...step, done, hint: words.rareFor({ n }) };
 }
 

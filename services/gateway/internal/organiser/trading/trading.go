@@ -37,7 +37,7 @@ func (h *Handler) GetTrading(ctx context.Context, req *gatewayv1.GetTradingReque
 	c := preview(*latest, ev, req)
 	b := gatewayv1.TradingSetup_builder{
 		Version: versionOf(latest).String(), Adopted: c.Adopted != 0, Attendees: ev.Expected, Guests: ev.Guests,
-		LimitsFixed: latest.LimitsFixed(), OpenJoining: poster.On && !poster.Closed, Finished: ev.Finished,
+		LimitsFixed: latest.LimitsFixed(), OpenJoining: poster.On && !poster.Closed, Finished: ev.Finished, Saved: latest.Labels.HasRules(),
 	}
 	for _, e := range latest.List {
 		if e.Series != 0 {
