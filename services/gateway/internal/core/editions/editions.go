@@ -29,7 +29,7 @@ import (
 )
 
 // Setting is the name of the setting that holds the labels.
-const Setting = "trading"
+const Setting = settingstore.Trading
 
 // Source is one gateway's access to the editions.
 type Source struct {

@@ -138,6 +138,9 @@ func (h *Handler) saveLabels(
 	if _, err := h.Editions.Check(ctx, adoptionOf(ctx, labels)); err != nil {
 		return nil, err
 	}
+	if err := settingstore.RevokeSigns(ctx, h.Vault, c.Labels, labels, h.Now()); err != nil {
+		return nil, rpcerr.FromVault(err)
+	}
 	value, err := proto.MarshalOptions{Deterministic: true}.Marshal(labels)
 	if err != nil {
 		return nil, err
