@@ -389,6 +389,7 @@ declare module "*/words/board/mail.js" {
 declare module "*/words/board/main.js" {
 	const words: {
 		"acts": {
+			"allowTrading": [string, string];
 			"award": [string, string];
 			"closeComplaint": [string, string];
 			"disableBadge": [string, string];
@@ -1067,6 +1068,7 @@ declare module "*/words/trading.js" {
 		"giftFrom": Template<"name">;
 		"gotFrom": Template<"name">;
 		"hasSpare": Template<"name">;
+		"justDeclined": Template<"n">;
 		"lastMeans": Template<"name">;
 		"left": Template<"all" | "n">;
 		"limited": Template<"n">;
@@ -1076,16 +1078,20 @@ declare module "*/words/trading.js" {
 		"offerFrom": Template<"name">;
 		"offerTo": Template<"name">;
 		"offers": Template<"n">;
+		"offersPaused": Template<"n">;
 		"packs": Template<"n">;
 		"packsFrom": Template<"date">;
 		"packsWait": Template<"n">;
 		"pool": Template<"n">;
 		"refusals": Phrases<"CLOSED" | "DAILY_LIMIT" | "ERASED" | "LACKS_WANTED" | "NOT_FRIENDS" | "NOT_OWNER" | "NO_EDITIONS" | "NO_PACK" | "OFF" | "OFFER_ENDED" | "OFFER_PENDING" | "REPEATED" | "SOLD_OUT" | "SUSPENDED" | "TOO_MANY_OFFERS" | "UNKNOWN_EDITION" | "WRONG_DAY">;
 		"series": Template<"n">;
+		"sparesOnly": Template<"date">;
 		"swapped": Template<"name">;
 		"tradeWith": Template<"name">;
 		"until": Template<"date">;
-	} & Phrases<"again" | "againMeans" | "atPlace" | "choose" | "complete" | "dailyLimit" | "decline" | "earn" | "earnForTomorrow" | "earned" | "extras" | "friendHas" | "full" | "gave" | "get" | "gift" | "give" | "giveAway" | "got" | "howToGive" | "inEarnedPacks" | "inPacks" | "lastAsk" | "lastCopy" | "lastPacks" | "new" | "noMorePacks" | "noPacks" | "noPin" | "noneLeft" | "notToday" | "offerSwap" | "offersTitle" | "oldSign" | "onlyFriends" | "open" | "openNext" | "opening" | "places" | "poolEarly" | "poolEmpty" | "rare" | "retrying" | "sendGift" | "seriesComplete" | "signEarly" | "signElsewhere" | "signJoin" | "signOver" | "signWaits" | "someone" | "spare" | "theirSpare" | "theyLack" | "title" | "tradeNow" | "view" | "visited" | "withdraw" | "yourPack">;
+		"wearCopy": Template<"n">;
+		"wornInstead": Template<"name">;
+	} & Phrases<"again" | "againMeans" | "allow" | "allowMeans" | "atPlace" | "choose" | "complete" | "dailyLimit" | "decline" | "earn" | "earnForTomorrow" | "earned" | "extras" | "forTrade" | "friendHas" | "full" | "gave" | "get" | "gift" | "give" | "giveAway" | "got" | "howToGive" | "inEarnedPacks" | "inPacks" | "lastAsk" | "lastCopy" | "lastPacks" | "mark" | "markMeans" | "new" | "noMorePacks" | "noPacks" | "noPin" | "noneLeft" | "notToday" | "offerSwap" | "offersTitle" | "oldSign" | "onlyFriends" | "open" | "openNext" | "opening" | "places" | "poolEarly" | "poolEmpty" | "rare" | "retrying" | "sendGift" | "seriesComplete" | "signEarly" | "signElsewhere" | "signJoin" | "signOver" | "signWaits" | "someone" | "spare" | "takeOff" | "theirSpare" | "theyLack" | "title" | "tradeNow" | "unmark" | "view" | "visited" | "wearMeans" | "withdraw" | "worn" | "wornLeaves" | "wornMeans" | "yourPack">;
 	export default words;
 }
 

@@ -146,7 +146,7 @@ func (l *line) other(a, b fact.WearerID) fact.WearerID {
 
 var offerEndings = map[fact.OfferEnding]string{
 	fact.OfferDeclined:   "the recipient declined it",
-	fact.OfferWithdrawn:  "the sender withdrew it",
+	fact.OfferWithdrawn:  "it was withdrawn",
 	fact.OfferCopyMoved:  "the copy changed owners in another trade",
 	fact.OfferNotFriends: "the friendship ended, or one of the two was erased",
 }

@@ -92,8 +92,16 @@ const revokeAwardButton = ({ call, act, loadCollectibles }, { wearer }) => act({
 	run: ({ award, reason }) => call("RevokeAward", { wearer, reason, [award.startsWith("MEDAL_") ? "medal" : "background"]: award }),
 });
 
-/** @param {Message} session */
-const drawSession = ({ pin, usedMs }) => h("li", { key: pin }, words.session({ pin: formatID(pin), time: formatTime(usedMs, "exact") }));
+/** @param {Tools} tools @param {Owner} owner @param {Message} session */
+function drawSession({ call, may, act }, owner, { id, pin, usedMs, sparesOnlyUntilMs }) {
+	const about = words.session({ pin: formatID(pin), time: formatTime(usedMs, "exact") });
+	return h("li", { key: id },
+		h("span", {}, about),
+		Number(sparesOnlyUntilMs) > 0 && may("support") && act({
+			name: "allowTrading", about, subject: id, ...identityCheck(owner),
+			run: () => call("ParticipantService/AllowTrading", { session: id }),
+		}));
+}
 
 /** The sessions and the rare actions, folded away. @param {Tools} tools @param {Owner} owner @param {Message[]} sessions */
 function drawSessions(tools, owner, sessions) {
@@ -102,7 +110,7 @@ function drawSessions(tools, owner, sessions) {
 	const details = invitation && detailsOf(invitation);
 	return h("details", {},
 		h("summary", {}, words.sessions({ n: sessions.length }), may("support", "direct") && words.else),
-		h("ul", { className: "rows" }, sessions.map(drawSession)),
+		h("ul", { className: "rows" }, sessions.map(session => drawSession(tools, owner, session))),
 		h("menu", {},
 			may("support") && act({ name: "endSessions", run: () => call("EndSessions", { wearer }) }),
 			may("support") && invitation && act({

@@ -109,6 +109,11 @@ export class Actions {
 		return current ? this.#app.end() : this.#app.consent("end", id, "EndSession", { session: id });
 	}
 
+	/** @param {string} session */
+	allowTrading(session) {
+		return this.#app.call("ParticipantService/AllowTrading", { session });
+	}
+
 	/** @param {string} id */
 	refuseAct(id) {
 		return this.#app.call("RefuseAct", { id });

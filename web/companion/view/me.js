@@ -28,6 +28,7 @@ import { pinForm } from "./pins.js";
 import { restrictionNotice } from "./restriction.js";
 import { actionButton, actionMenu, dateTime, erasedFlag } from "./screen.js";
 import { isLoading, pageRow, subpage } from "./subpage.js";
+import { allowTradingButton } from "./trade-allow.js";
 import { wearLink } from "./wear.js";
 import { ownPin } from "./wearing.js";
 
@@ -91,6 +92,7 @@ function drawSession(visit, session) {
 	const name = session.current ? words.thisApp : words.otherApp({ id: grouped(session.pin) });
 	return h("li", { key: session.id },
 		h("span", {}, name, h("br"), !session.current && h("small", {}, words.used({ date: dateTime(session.usedMs) }))),
+		allowTradingButton(visit, session, name),
 		actionButton(words.end, { ariaLabel: `${words.end}: ${name}`, subject: session.id, run: () => endSession(visit, session) }));
 }
 

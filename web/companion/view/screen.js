@@ -46,6 +46,13 @@ export const announce = (title, text, label = words.proceed) => new Promise(reso
 	button(label, { className: "act", run: () => resolve() }),
 ]));
 
+/** Describes a trading refusal that ends with time. @param {Record<string, string>} metadata */
+function tradeWait({ refusal, due_ms: dueMs, wait_ms: waitMs }) {
+	if (refusal === "YOUNG_SESSION") return tradeWords.sparesOnly({ date: dateTime(dueMs) });
+	const n = Math.ceil(Number(waitMs) / 60_000);
+	return refusal === "JUST_DECLINED" ? tradeWords.justDeclined({ n }) : tradeWords.offersPaused({ n });
+}
+
 /** An error is described at each redraw, but logged once. @type {unknown} */
 let lastLogged;
 
@@ -53,6 +60,7 @@ let lastLogged;
 export function describe(error) {
 	if (error instanceof Refused) {
 		if (error.reason === "YOUNG_SESSION") return words.waits({ date: dateTime(error.metadata.due_ms) });
+		if (error.metadata.refusal && error.metadata.wait_ms) return tradeWait(error.metadata);
 		if (error.metadata.moved) return words.moved;
 		const known = words.poster[/** @type {"full"} */ (error.metadata.poster)] ?? tradeWords.refusals[/** @type {"OFF"} */ (error.metadata.refusal)]
 			?? words.problems[/** @type {"STALE"} */ (error.reason)];
