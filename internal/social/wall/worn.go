@@ -1,6 +1,8 @@
 package wall
 
 import (
+	"maps"
+
 	"pinfold/art/enamel"
 	"pinfold/internal/domain/fact"
 )
@@ -12,11 +14,17 @@ type WornPin struct {
 	Since   fact.UnixMilli
 }
 
-// ListWorn sets who wears which pin, and keeps the map.
-func (w *Wall) ListWorn(pins map[fact.WearerID]WornPin) { w.worn = pins }
+// ListWorn sets who wears which pin.
+func (w *Wall) ListWorn(pins map[fact.WearerID]WornPin) {
+	w.worn = make(map[fact.WearerID]WornPin, len(pins))
+	maps.Copy(w.worn, pins)
+}
 
 // showWorn gives everyone on the wall the worn pin that may be shown now.
 func (w *Wall) showWorn() {
+	if w.worn == nil { // none was ever listed, as in a film
+		return
+	}
 	for _, x := range w.standing {
 		pin := w.worn[x.id]
 		if !x.showsPin() || w.now < pin.Since.Add(latest) {
