@@ -55,6 +55,9 @@ func TestCompanionDemo(t *testing.T) {
 	v.until(`document.querySelectorAll(".days li").length === 5 && document.querySelectorAll(".steps .board tbody tr").length === 7`)
 	v.until(usable(".steps pinfold-face", `/^61 friends, bronze medal, background: .*\d steps today/.test(e.shadowRoot.firstChild.ariaLabel)`))
 	v.checkView("demo steps")
+	for _, lang := range []string{"en", "de", "ar"} {
+		v.checkSections(lang)
+	}
 
 	o := openStaffLink(browser, t, regexp.MustCompile(`http\S+#staff=\w+`).FindString(output.String()), 1280)
 	o.enters("Your name", "Olga Lind")
