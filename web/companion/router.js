@@ -126,7 +126,9 @@ export function startRouter(visit, keepsakeHome) {
 		find("main").focus({ preventScroll: true });
 		scrollTo(0, 0);
 		const from = current;
-		show();
+		// The first section also has the tab's address. Opening it again would dismiss its news.
+		if (isSection(from) && route(visit, views) === from) update();
+		else show();
 		moveFocus(from);
 	}, { signal });
 	document.addEventListener("visibilitychange", show, { signal });
