@@ -6,8 +6,6 @@ import (
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/kv"
 	"pinfold/internal/platform/job"
-	"pinfold/internal/vault"
-	"pinfold/internal/vault/codestore"
 	"pinfold/internal/vault/invitationstore"
 	"pinfold/internal/vault/settingstore"
 	"pinfold/services/gateway"
@@ -25,7 +23,6 @@ type inputs struct {
 type watcher struct {
 	*Mover
 	seen, followed inputs
-	counted        uint64 // the vault's revision when the guests were counted
 }
 
 func (w *watcher) poll(ctx context.Context) error {
@@ -50,14 +47,7 @@ func (w *watcher) read(ctx context.Context) bool {
 	if err != nil || !c.Hashed() {
 		return false
 	}
-	var revision uint64
-	w.Vault.Read(func(view vault.View) {
-		revision = max(view.LastRevision(invitationstore.Prefix), view.LastRevision(codestore.Prefix))
-	})
-	if revision != w.counted && !c.LimitsFixed() {
-		w.seen.guests, w.counted = invitationstore.Invited(w.Vault), revision
-	}
-	w.seen.editions, w.seen.settings = c.Adopted, settingstore.Revision(w.Vault)
+	w.seen.editions, w.seen.settings, w.seen.guests = c.Adopted, settingstore.Revision(w.Vault), invitationstore.Invited(w.Vault)
 	return w.Barrier.Check(ctx, func(r kv.Reader) error {
 		w.seen.rules = gateway.LastAdoption(r)
 		return nil
