@@ -164,8 +164,8 @@ firefox-test: ## Test the browser drivers, and the main journey between Chromium
 	go test -tags browser -count 1 ./internal/testkit/browsertest
 	$(RUN) TestCompanionEngines -tags browser ./cmd/test/browser -engine firefox
 
-companion-test-long: ## Inject random faults into the companion (PHONE_SEEDS), count its requests in an idle minute, lay it out in every language, and meet the Go client
-	$(RUN) 'TestCompanionFaults|TestIdleMinute|TestEveryLanguageLayout|TestCompanionMeetsGoClient' -tags browser,long -timeout 60m ./cmd/test/browser -fault-seeds $(PHONE_SEEDS)
+companion-test-long: ## Inject random faults into the companion (PHONE_SEEDS), count its requests in an idle minute, lay it out in every language, meet the Go client, and play paced events
+	$(RUN) 'TestCompanionFaults|TestIdleMinute|TestEveryLanguageLayout|TestCompanionMeetsGoClient|TestPacedEvents' -tags browser,long -timeout 60m ./cmd/test/browser -fault-seeds $(PHONE_SEEDS)
 
 keepsake-test: build/pinfold-c08d237 build/pinfold-571d9c1 ## Upgrade browsers that ran the last releases without keepsakes and without saved scans
 	$(RUN) TestKeepsakeOfReleasedPage -tags browser,long ./cmd/test/browser -released $(CURDIR)/build/pinfold-c08d237

@@ -62,6 +62,9 @@ func CallerOf(ctx context.Context) Caller {
 
 // Gate lets in calls by the rules that their RPCs state. It implements serve.Gate.
 type Gate struct {
+	// Now is the clock by which a stream ends with its token. New sets the system clock.
+	Now func() time.Time
+
 	identify func(ctx context.Context, token string) (Caller, error)
 	limit    func(ctx context.Context, c Caller, method string) (leave func(), err error)
 	friends  func(ctx context.Context, wearer, other fact.WearerID, minSeq uint64) error
@@ -82,7 +85,7 @@ func New(
 	if friends == nil {
 		friends = func(_ context.Context, _, other fact.WearerID, _ uint64) error { return notOwn(other.String()) }
 	}
-	return &Gate{identify: identify, limit: limit, friends: friends}
+	return &Gate{Now: time.Now, identify: identify, limit: limit, friends: friends}
 }
 
 // method is what a Gate goes by.
@@ -129,7 +132,7 @@ func (g *Gate) Enter(ctx context.Context, name string) (context.Context, func(),
 	if !m.streams || c.Ends().IsZero() {
 		return ctx, leave, nil
 	}
-	ctx, cancel := context.WithDeadlineCause(ctx, c.Ends(), errLasted)
+	ctx, cancel := context.WithTimeoutCause(ctx, c.Ends().Sub(g.Now()), errLasted)
 	if c.Operator != nil {
 		ctx = g.whileEnrolled(ctx, token)
 	}

@@ -110,6 +110,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 			return c.boardProblems(app.Health.Reasons(), app.Timekeeper.Reasons(), authenticator.Reasons(), witness.Reasons(), app.Brand.Reasons(), cosigner.Reasons())
 		}})
 		admit := gate.New(authenticator.Identify, app.Callers.Enter, attendees.CheckFriends)
+		admit.Now = func() time.Time { return time.UnixMilli(int64(app.Now())) }
 		return serve.API{
 			Pages: func(mux *http.ServeMux) {
 				web.AddBranded(mux, app.EventAfterVault())

@@ -14,7 +14,7 @@ async ({ friends, name, event, colours, teams = 0, traded = 0, medals = 0, colle
 		medals: ["BRONZE", "SILVER", "GOLD"].slice(0, medals).map(medal => ({ medal: "MEDAL_" + medal })),
 	};
 	const state = { awards, days: { days: steps.map(steps => ({ steps })), nextPageToken: moreDays } };
-	const trading = { owned: Array.from({ length: traded }, (_, i) => ({ id: i + 1, limit: 0, design: { motif: ["fox", "cat", "bee"][i % 3] } })) };
+	const trading = { entries: new Map(), owned: Array.from({ length: traded }, (_, i) => ({ id: i + 1, limit: 0, design: { motif: ["fox", "cat", "bee"][i % 3] } })) };
 	const summary = summarise({ app: { wearer: name }, trading, outbox: new Map(), sharedCard: { name }, store: { friends: list, state } }, true);
 	const canvas = await drawRecap(summary, new AbortController().signal);
 	const overlap = (a, b) => a !== b && a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
