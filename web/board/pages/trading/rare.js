@@ -6,16 +6,31 @@ import { h } from "../../../lib/ui/draw.js";
 import common from "../../../words/board/console.js";
 import words from "../../../words/board/trading.js";
 import { actions, announce, card, more } from "../../parts.js";
-import { change, eventSize, expectedAttendees, packPins, setupOf } from "./editions.js";
+import { attendeesPerRareCopy, change, eventSize, expectedAttendees, packPins, setupOf } from "./editions.js";
 import { attendeesForm } from "./forms.js";
+import { defaultLimit } from "./limits.js";
 
 /** @import { Board } from "../../router.js" */
+
+/** Returns the median limit, or 0. A weighted event does not record which limits were typed. @param {import("../../../lib/messages.js").Editions} editions */
+function usualLimit(editions) {
+	const limits = packPins(editions).map(({ limit }) => limit).filter(Boolean).sort((a, b) => a - b);
+	return limits[Math.floor(limits.length / 2)] ?? 0;
+}
 
 /** @param {Board} board */
 async function startPacing(board) {
 	const lines = [words.paceMeans, words.upgradeFirst];
 	if (!await confirmDanger({ title: words.paceAsk, lines, confirm: words.paceConfirm, cancel: common.cancel })) return;
-	await change(board, editions => editions.paced ? false : undefined, { draw: "DRAW_PACED", attendees: eventSize(setupOf(board)) });
+	const usual = usualLimit(setupOf(board).editions);
+	const attendees = usual * attendeesPerRareCopy || eventSize(setupOf(board));
+	await change(board, editions => {
+		if (editions.paced) return false;
+		const { limitsFixed, guests = 0 } = setupOf(board);
+		for (const pin of packPins(editions)) {
+			if (!limitsFixed && pin.limit === usual) pin.limit &&= defaultLimit(Math.max(attendees, guests));
+		}
+	}, { draw: "DRAW_PACED", attendees });
 	announce(common.saved);
 }
 
