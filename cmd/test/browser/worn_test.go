@@ -38,6 +38,12 @@ func TestWornCopy(t *testing.T) {
 	ana.until(`document.querySelector('img[alt*="1/40"]')`)
 	ana.capture("trading-wear-picture")
 	ana.showView("tap")
+	ana.awaitCached()
+	ana.hasStored(`"worn"`)
+	ana.goOffline()
+	ana.reload()
+	ana.wantTexts(".my-pin .serial", "1/40")
+	ana.goOnline()
 	ana.wantTexts(".my-pin .serial", "1/40")
 	ana.checkTrading("wear-home")
 
