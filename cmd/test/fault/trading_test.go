@@ -148,6 +148,14 @@ func TestRestoreRevokedSigns(t *testing.T) {
 		eventtest.WantTradeRefused(t, "a revoked sign", err, fact.TradeUnknownEdition)
 	}
 	ben.WantPins(0, ben.Visit(printed))
+
+	lost, backups = data, filepath.Join(t.TempDir(), "backups") // the first restore has stored the labels in chunks
+	harness.MustRun(t, "backup", "--data", lost, "--out", backups)
+	printed = replace()
+	e.Stop()
+	data, _ = e.Restore(backups, lost, "--withdrawals", filepath.Join(lost, "withdrawals"))
+	e.Start(data, func(c *servecmd.UpCommand) { c.Join = true })
+	e.AnotherTrader(t, people[0]).Visit(printed)
 	e.Stop()
 	harness.VerifyStopped(t, data, harness.NewReceipts())
 }
