@@ -19,6 +19,8 @@ import { numberText, pinName } from "./trade-pin.js";
 
 const helpPlace = "copy certificate";
 
+const drawUnrecorded = () => h("span", { onmount: text => text.scrollIntoView({ block: "nearest" }) }, words.unrecorded);
+
 /** A button for each of the wearer's copies of a certified edition. A keepsake offers only the stored certificates. */
 export const certificateButtons = component((/** @type {{ visit: Visit, entry: Entry }} */ { visit }) => {
 	const { certificates, finished } = visit;
@@ -47,7 +49,7 @@ export const certificateButtons = component((/** @type {{ visit: Visit, entry: E
 		const shown = result && numbers.includes(result.number) ? result : undefined;
 		return h("div", { className: "certificate" },
 			actionMenu(action => numbers.map(number => button(label(entry, number), { key: number, action, run: () => save(entry, number) }))),
-			h("p", { role: "status", className: "status" }, shown && (shown.link ? drawProof(shown.link) : words.unrecorded)),
+			h("p", { role: "status", className: "status" }, shown && (shown.link ? drawProof(shown.link) : drawUnrecorded())),
 			shown?.link && downloadHelp(helpPlace));
 	};
 });
