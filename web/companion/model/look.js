@@ -29,7 +29,7 @@ export async function saveLook(look, teams, editions) {
 	}
 }
 
-/** Keeps the stored look current during a visit, with the pictures of the collected teams and trading pins. @param {import("./visit.js").Visit} visit */
+/** Keeps the stored look current during a visit, with the pictures of the collected teams, and of owned and worn trading pins. @param {import("./visit.js").Visit} visit */
 export function keepLook({ store, trading, signal }) {
 	/** @type {{ look?: Brand, friends?: unknown, own?: string, entries?: unknown, collected?: string }} */
 	let saved = {};
@@ -37,7 +37,8 @@ export function keepLook({ store, trading, signal }) {
 		// Only the stream refreshes the look during a visit, so a refreshed look is this event's.
 		if (!await brandRefreshed || saved.look === brand && saved.friends === store.state.friends && saved.own === store.state.account?.team
 			&& saved.entries === trading.entries) return;
-		const teams = albumOf(store).collected, editions = trading.owned.map(({ id }) => id), before = saved;
+		const editions = [...trading.owned.map(({ id }) => id), ...new Set(store.friends.flatMap(({ worn }) => worn?.edition ?? []))];
+		const teams = albumOf(store).collected, before = saved;
 		saved = { look: brand, friends: store.state.friends, own: store.state.account?.team, entries: trading.entries, collected: [teams.map(({ id }) => id), editions].join() };
 		if (before.look !== brand || before.collected !== saved.collected) await saveLook(brand, teams, editions).catch(() => { saved = {}; });
 	}
