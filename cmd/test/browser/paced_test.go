@@ -24,6 +24,7 @@ func (e *pacedEvent) play(anaLang, benLang string) {
 	e.mingle(2)
 	e.meetAndTrade(ana, ben)
 	e.completeSeries(ana)
+	e.showOff(ana, ben)
 	for day := 1; day < e.days; day++ {
 		e.useUpPacks(ana, "dailyLimit")
 		e.advance(e.opens.AddDate(0, 0, day), ana, ben)
@@ -93,6 +94,7 @@ func (e *pacedEvent) tryEarly(ana, ben player) {
 	ana.until(`document.activeElement.matches(".packs")`)
 	ana.goToFragment(e.sign)
 	ana.seesTrading("signEarly")
+	ana.wantTexts(".reveal bdi", "Robot booth")
 	ana.check("sign-early")
 	ana.tapOn(".reveal .done")
 	ben.showView("trade")
@@ -115,15 +117,21 @@ func (e *pacedEvent) meetAndTrade(ana, ben player) {
 	spares.Await()
 	ana.visitor.sees("ben@example.org")
 	ana.check("met")
+	ana.showsUnscrolled(".meeting .act", ana.text("saveContact"))
 	const contactTop = `document.querySelector(".meeting .contacts").getBoundingClientRect().top + scrollY`
 	top := evaluate[float64](ana.window, contactTop)
 	spares.Release()
 	ana.until(usable(".meeting .send", "true"))
 
 	e.t.Log("An offer stays on the first screen, and is accepted on the friend's card")
-	ben.locate(usable(".meeting .send", "true"))
+	ben.until(usable(".meeting .send", "true"))
+	ben.tapOn(".meeting .choose")
+	ben.check("compose")
+	ben.tapOn(".sheet .close")
 	ben.check("suggested")
 	ben.tapOn(".meeting .send")
+	ben.until(usable(".meeting .withdraw", "true"))
+	ben.check("sent")
 	ana.until(usable(".offers-line", "true"))
 	if now := evaluate[float64](ana.window, contactTop); now != top {
 		e.t.Errorf("the contact has moved from %v to %v", top, now)
@@ -171,16 +179,25 @@ func (e *pacedEvent) completeSeries(ana player) {
 	ana.tapOn(".reveal .done")
 	ana.showView("tap")
 	ana.wantTexts(".celebration .completed")
-	for rare := uint32(110); rare <= 112; rare++ {
-		if e.offerGift(ana, rare) {
-			ana.acceptAll(1)
-			ana.showView("trade")
-			ana.tapOn(".extras ~ .owned button")
-			ana.check("rare-owned")
-			ana.tapOn(".sheet .close")
-			break
-		}
+}
+
+// showOff has Ana wear a rare pin, if anyone in the crowd has found one.
+func (e *pacedEvent) showOff(ana, ben player) {
+	if !slices.ContainsFunc([]uint32{110, 111, 112}, func(rare uint32) bool { return e.offerGift(ana, rare) }) {
+		return
 	}
+	ana.acceptAll(1)
+	ana.showView("trade")
+	ana.tapOn(".extras ~ .owned button")
+	ana.check("rare-owned")
+	ana.tapOn(".sheet .wear-copy")
+	ana.until(usable(".sheet .take-off", "true"))
+	ana.tapOn(".sheet .close")
+	ana.showView("tap")
+	ana.check("worn")
+	ben.showView("friends")
+	ben.tapOn(".pinboard button:has(.serial)")
+	ben.check("friend-worn")
 }
 
 // useUpPacks has the player meet people and open packs until the day's limit, and checks the hint about the next pack.

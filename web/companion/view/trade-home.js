@@ -30,15 +30,19 @@ export function nextStep(visit) {
 		trading.earnedPack && h("b", {}, words.earned));
 }
 
-/** Lists the received offers and the trades that result, until none is left. @param {Visit} visit */
+/** Lists the received offers and the trades that result, until none is left. Closing it dismisses those trades. @param {Visit} visit */
 function openOffers(visit) {
 	const { app, trading } = visit;
 	const earlier = trading.news.map(({ id }) => id);
+	const accepted = () => trading.news.filter(({ id, recipient }) => recipient === app.wearer && !earlier.includes(id));
+
+	/** @param {HTMLElement} _ @param {AbortSignal} removed */
+	const onmount = (_, removed) => removed.addEventListener("abort", () => trading.dismiss(accepted()), { signal: visit.signal });
+
 	openSheet(visit, () => {
-		const accepted = trading.news.filter(({ id, recipient }) => recipient === app.wearer && !earlier.includes(id));
-		const cards = [...accepted.map(trade => doneCard(visit, trade)), ...trading.received.map(offer => offerCard(visit, offer))];
+		const cards = [...accepted().map(trade => doneCard(visit, trade)), ...trading.received.map(offer => offerCard(visit, offer))];
 		if (!cards.length) return undefined;
-		return { name: words.offersTitle, content: [h("h2", { className: "offers-title" }, words.offersTitle), tradeCards({ visit, cards })] };
+		return { name: words.offersTitle, content: [h("h2", { className: "offers-title" }, words.offersTitle), tradeCards({ visit, cards, onmount })] };
 	});
 }
 

@@ -51,7 +51,7 @@ export function tradeNews(visit) {
 	/** The offers and trades that this page has announced. A stored offer was announced when it arrived. */
 	let known = new Set(trading.received.map(offerKey));
 	let signWaited = false;
-	addEventListener("close", () => store.notify(), { capture: true, signal }); // news waits for dialogs
+	addEventListener("close", () => setTimeout(() => store.notify()), { capture: true, signal }); // news waits until a dialog is removed
 	signs.run();
 
 	function announceNewest() {

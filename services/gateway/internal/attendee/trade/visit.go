@@ -2,6 +2,7 @@ package trade
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -33,7 +34,8 @@ func (h *Handler) VisitPlace(ctx context.Context, req *gatewayv1.VisitPlaceReque
 	case err != nil:
 		return nil, err
 	case early:
-		return nil, serve.ErrorTelling(map[string]string{"refusal": fact.TradeWrongDay.String(), "early": "true"}, codes.FailedPrecondition,
+		metadata := map[string]string{"refusal": fact.TradeWrongDay.String(), "early": "true", "edition": fmt.Sprint(place)}
+		return nil, serve.ErrorTelling(metadata, codes.FailedPrecondition,
 			gatewayv1.Reason_REASON_TRADE_REFUSED, "trading: the event has not opened: scan the sign again after the opening")
 	}
 	visit := fact.PlaceVisited{Wearer: t.wearer, Edition: fact.EditionID(place), Order: t.order}
