@@ -14,14 +14,14 @@ import { showVisit } from "./trade-reveal.js";
  * @import { Child } from "../../lib/ui/draw.js"
  */
 
-/** The Trade tab's cards are on screen until it is scrolled by this many pixels. */
+/** The Pins section's cards are on screen until it is scrolled by this many pixels. */
 const cardsHeight = 120;
 const unseenMs = 5_000;
 
 const offerKey = (/** @type {TradeOffer} */ offer) => `offer ${keyOf(offer)}`;
 const tradeKey = (/** @type {TradeOffer} */ trade) => `trade ${keyOf(trade)}`;
 
-/** Shows a link to the top of the Trade tab. @param {Child} message @param {string} [className] */
+/** Shows a link to the top of the Pins section. @param {Child} message @param {string} [className] */
 function tradeToast(message, className) {
 	const remove = showToast(h("a", { key: "#trade", href: "#trade", className, onclick }, h("span", {}, message)));
 	function onclick() {
@@ -38,7 +38,7 @@ function isOnHomeScreen(className) {
 	return Array.from(cards, card => card.getBoundingClientRect()).some(({ top, bottom }) => bottom > 0 && top < innerHeight - cardsHeight);
 }
 
-/** If the Trade tab's cards are on screen, only screen readers need the message. @param {Child} message @param {string} [className] */
+/** If the Pins section's cards are on screen, only screen readers need the message. @param {Child} message @param {string} [className] */
 function announce(message, className) {
 	const seesCards = document.querySelector(".trading:not([hidden])") && scrollY <= cardsHeight;
 	if (seesCards || isOnHomeScreen(className)) showToast(h("span", { className: "unseen" }, message), unseenMs);

@@ -1,4 +1,4 @@
-/** The Trade tab: news and offers, the packs, a suggested swap and the album. */
+/** The Pins section of Collection: news and offers, the packs, a suggested swap and the album. */
 
 import { h } from "../../lib/ui/draw.js";
 import words from "../../words/trading.js";
