@@ -2863,6 +2863,7 @@ export interface TradingSetup {
 	openJoining: boolean;
 	finished: boolean;
 	saved: boolean;
+	defaultLimits: number[];
 }
 
 export interface UnblockRequest {

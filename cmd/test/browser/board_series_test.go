@@ -130,7 +130,8 @@ func TestBoardSeries(t *testing.T) {
 	file := o.downloads(t, "Download the set-up", "tokyo2020-setup.json")
 	o.opens("Trading pins")
 	o.clicks("Put back in packs")
-	o.lacks("Withdrawn")
+	o.reads("Back in packs.")
+	o.wantTexts(".withdrawn bdi", "Mayor") // the rare pin has replaced it
 	o.opens("Dates and awards")
 	o.choosesFile("#setup-file", "setup.json", strings.Replace(file, "Night bus", "Last bus", 1))
 	o.click(labelled("Also replace the trading pins"))

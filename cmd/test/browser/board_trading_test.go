@@ -217,6 +217,11 @@ func TestBoardTrading(t *testing.T) {
 	}
 
 	t.Log("Series, pins and packs")
+	ana.reads("now changes only the odds")
+	ana.enters("Expected attendees", "1500")
+	ana.clicks("Update rare pins")
+	ana.hides("Discard")
+	ana.reads("120 copies")
 	ana.pressesLabel("Edit series 2")
 	ana.enters("Name", "Harbour food")
 	ana.enters("Last day", day(3))

@@ -803,19 +803,20 @@ func (b0 GetTradingRequest_builder) Build() *GetTradingRequest {
 
 // TradingSetup is the organiser's view of trading.
 type TradingSetup struct {
-	state                  protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Version     string                 `protobuf:"bytes,1,opt,name=version,proto3"`
-	xxx_hidden_Adopted     bool                   `protobuf:"varint,2,opt,name=adopted,proto3"`
-	xxx_hidden_Editions    *Editions              `protobuf:"bytes,3,opt,name=editions,proto3"`
-	xxx_hidden_Signs       *[]*Sign               `protobuf:"bytes,4,rep,name=signs,proto3"`
-	xxx_hidden_Attendees   uint32                 `protobuf:"varint,5,opt,name=attendees,proto3"`
-	xxx_hidden_Guests      uint32                 `protobuf:"varint,6,opt,name=guests,proto3"`
-	xxx_hidden_LimitsFixed bool                   `protobuf:"varint,7,opt,name=limits_fixed,json=limitsFixed,proto3"`
-	xxx_hidden_OpenJoining bool                   `protobuf:"varint,8,opt,name=open_joining,json=openJoining,proto3"`
-	xxx_hidden_Finished    bool                   `protobuf:"varint,9,opt,name=finished,proto3"`
-	xxx_hidden_Saved       bool                   `protobuf:"varint,10,opt,name=saved,proto3"`
-	unknownFields          protoimpl.UnknownFields
-	sizeCache              protoimpl.SizeCache
+	state                    protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Version       string                 `protobuf:"bytes,1,opt,name=version,proto3"`
+	xxx_hidden_Adopted       bool                   `protobuf:"varint,2,opt,name=adopted,proto3"`
+	xxx_hidden_Editions      *Editions              `protobuf:"bytes,3,opt,name=editions,proto3"`
+	xxx_hidden_Signs         *[]*Sign               `protobuf:"bytes,4,rep,name=signs,proto3"`
+	xxx_hidden_Attendees     uint32                 `protobuf:"varint,5,opt,name=attendees,proto3"`
+	xxx_hidden_Guests        uint32                 `protobuf:"varint,6,opt,name=guests,proto3"`
+	xxx_hidden_LimitsFixed   bool                   `protobuf:"varint,7,opt,name=limits_fixed,json=limitsFixed,proto3"`
+	xxx_hidden_OpenJoining   bool                   `protobuf:"varint,8,opt,name=open_joining,json=openJoining,proto3"`
+	xxx_hidden_Finished      bool                   `protobuf:"varint,9,opt,name=finished,proto3"`
+	xxx_hidden_Saved         bool                   `protobuf:"varint,10,opt,name=saved,proto3"`
+	xxx_hidden_DefaultLimits []uint32               `protobuf:"varint,11,rep,packed,name=default_limits,json=defaultLimits,proto3"`
+	unknownFields            protoimpl.UnknownFields
+	sizeCache                protoimpl.SizeCache
 }
 
 func (x *TradingSetup) Reset() {
@@ -915,6 +916,13 @@ func (x *TradingSetup) GetSaved() bool {
 	return false
 }
 
+func (x *TradingSetup) GetDefaultLimits() []uint32 {
+	if x != nil {
+		return x.xxx_hidden_DefaultLimits
+	}
+	return nil
+}
+
 func (x *TradingSetup) SetVersion(v string) {
 	x.xxx_hidden_Version = v
 }
@@ -955,6 +963,10 @@ func (x *TradingSetup) SetSaved(v bool) {
 	x.xxx_hidden_Saved = v
 }
 
+func (x *TradingSetup) SetDefaultLimits(v []uint32) {
+	x.xxx_hidden_DefaultLimits = v
+}
+
 func (x *TradingSetup) HasEditions() bool {
 	if x == nil {
 		return false
@@ -989,6 +1001,8 @@ type TradingSetup_builder struct {
 	Finished bool
 	// Whether an organiser has ever saved the set-up.
 	Saved bool
+	// The paced editions whose limits come from the event's size, and were not typed.
+	DefaultLimits []uint32
 }
 
 func (b0 TradingSetup_builder) Build() *TradingSetup {
@@ -1005,6 +1019,7 @@ func (b0 TradingSetup_builder) Build() *TradingSetup {
 	x.xxx_hidden_OpenJoining = b.OpenJoining
 	x.xxx_hidden_Finished = b.Finished
 	x.xxx_hidden_Saved = b.Saved
+	x.xxx_hidden_DefaultLimits = b.DefaultLimits
 	return m0
 }
 
@@ -1283,7 +1298,7 @@ const file_pinfold_gateway_v1_organiser_proto_rawDesc = "" +
 	"\x13CorrectNameResponse\"_\n" +
 	"\x11GetTradingRequest\x12\x1c\n" +
 	"\tattendees\x18\x01 \x01(\rR\tattendees\x12,\n" +
-	"\x04draw\x18\x02 \x01(\x0e2\x18.pinfold.gateway.v1.DrawR\x04draw\"\xda\x02\n" +
+	"\x04draw\x18\x02 \x01(\x0e2\x18.pinfold.gateway.v1.DrawR\x04draw\"\x81\x03\n" +
 	"\fTradingSetup\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\tR\aversion\x12\x18\n" +
 	"\aadopted\x18\x02 \x01(\bR\aadopted\x128\n" +
@@ -1295,7 +1310,8 @@ const file_pinfold_gateway_v1_organiser_proto_rawDesc = "" +
 	"\fopen_joining\x18\b \x01(\bR\vopenJoining\x12\x1a\n" +
 	"\bfinished\x18\t \x01(\bR\bfinished\x12\x14\n" +
 	"\x05saved\x18\n" +
-	" \x01(\bR\x05saved\"`\n" +
+	" \x01(\bR\x05saved\x12%\n" +
+	"\x0edefault_limits\x18\v \x03(\rR\rdefaultLimits\"`\n" +
 	"\x04Sign\x12\x18\n" +
 	"\aedition\x18\x01 \x01(\rR\aedition\x12\x12\n" +
 	"\x04code\x18\x02 \x01(\tR\x04code\x12\x12\n" +

@@ -44,7 +44,7 @@ export const expectedAttendees = editions => attendeesPerRareCopy * Math.max(0, 
 
 /** The number of people that default limits are meant for. @param {TradingSetup} setup */
 export function eventSize({ editions, attendees, guests }) {
-	if (editions?.paced) return Math.max(attendees || defaultAttendees, guests);
+	if (editions?.paced) return Math.max(attendees, guests) || defaultAttendees;
 	return editions && expectedAttendees(editions) || (guests >= fewestGuests ? guests : defaultAttendees);
 }
 

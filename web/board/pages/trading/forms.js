@@ -142,7 +142,9 @@ export function pinForm(trading, edition) {
 			if (rarityChanges) matchRarity(seriesIn(editions), pin);
 		},
 		async finish(values) {
-			const successor = values.limit.trim() && staysCommon() && successorOf(seriesIn(setupOf(board).editions), edition);
+			const { editions } = setupOf(board);
+			const pin = findPin(editions, id);
+			const successor = pin && values.limit.trim() && staysCommon() && successorOf(seriesIn(editions), pin);
 			if (!successor) return;
 			await copyPicture(board, edition, successor);
 			if (panels.opened(`pin ${id}`)) panels.open(`pin ${successor.id}`, () => pinForm(trading, successor));
@@ -200,11 +202,10 @@ export function seriesForm(board, number) {
 }
 
 /** @param {ReturnType<typeof setupOf>} setup */
-function attendeesHint(setup) {
-	const { editions, attendees, guests, limitsFixed } = setup;
+function attendeesHint({ editions, attendees, guests, limitsFixed }) {
 	if (!editions.paced) return words.attendeesHint;
-	const followsGuests = guests > attendees && guests === eventSize(setup);
-	return [limitsFixed ? words.attendeesFixed : words.startHint, followsGuests && words.moreGuests({ n: guests })].filter(Boolean).join(" ");
+	if (limitsFixed) return words.attendeesFixed;
+	return guests > attendees ? `${words.startHint} ${words.moreGuests({ n: guests })}` : words.startHint;
 }
 
 /** Under pacing, the gateway derives the limits. Otherwise this form sets that of every rare pin. @param {Board} board */

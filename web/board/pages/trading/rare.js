@@ -21,6 +21,7 @@ function usualLimit(editions) {
 /** @param {Board} board */
 async function startPacing(board) {
 	const lines = [words.paceMeans, words.upgradeFirst];
+	if (setupOf(board).limitsFixed) lines.push(words.audited);
 	if (!await confirmDanger({ title: words.paceAsk, lines, confirm: words.paceConfirm, cancel: common.cancel })) return;
 	const usual = usualLimit(setupOf(board).editions);
 	const attendees = usual * attendeesPerRareCopy || eventSize(setupOf(board));

@@ -1,6 +1,6 @@
 /** Creates the pins of a series, and makes them rare or common. */
 
-import { inPacks } from "./editions.js";
+import { inPacks, sameName } from "./editions.js";
 
 /** @import { Design, Edition, Series } from "../../../lib/messages.js" */
 
@@ -34,17 +34,16 @@ export function appendPin(series, wanted) {
 }
 
 /** Returns the rare pin that has replaced a common one. @param {Series} series @param {Edition} pin */
-export const successorOf = (series, { design }) =>
-	series.editions.findLast(other => other.limit && other.design?.motif === design?.motif && other.design?.palette === design?.palette);
+export const successorOf = (series, { name, design }) => series.editions.findLast(other =>
+	other.limit && sameName(other.name, name) && other.design?.motif === design?.motif && other.design?.palette === design?.palette);
 
 /**
  * Withdraws a common pin and adds a rare one, because existing copies would otherwise become rare and fix all limits. It is idempotent.
  * @param {Series} series @param {Edition} pin @param {number} limit
  */
 export function replaceWithRare(series, pin, limit) {
-	const wanted = { name: pin.name, limit };
 	const successor = successorOf(series, pin);
-	if (successor) Object.assign(successor, wanted);
-	else appendPin(series, { ...wanted, design: pin.design });
+	if (successor) successor.limit = limit;
+	else appendPin(series, { name: pin.name, limit, design: pin.design });
 	pin.weight = 0;
 }

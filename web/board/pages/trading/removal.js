@@ -6,7 +6,7 @@ import common from "../../../words/board/console.js";
 import words from "../../../words/board/trading.js";
 import { announce } from "../../parts.js";
 import { change, findPin, findSeries, inPacks, pinName, seriesName, setupOf } from "./editions.js";
-import { putInPacks } from "./rarity.js";
+import { putInPacks, successorOf } from "./rarity.js";
 import { dropPictures } from "./transfer.js";
 
 /**
@@ -34,8 +34,9 @@ async function move(board, { series: { number }, pins }, { back }) {
 	await change(board, editions => {
 		const series = findSeries(editions, number);
 		for (const pin of series.editions.filter(one => isIn(pins, one))) {
-			if (back) putInPacks(series, pin);
-			else pin.weight = 0;
+			const replaced = !pin.limit && successorOf(series, pin);
+			if (!back) pin.weight = 0;
+			else if (!replaced || pins.length === 1) putInPacks(series, pin);
 		}
 	});
 	announce(back ? words.isBack : words.isWithdrawn);

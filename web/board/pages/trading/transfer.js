@@ -38,8 +38,7 @@ export async function copyPicture(board, from, to) {
 
 /** Resolves to undefined if trading was never turned on. @param {Board} board @returns {Promise<ExportedTrading | undefined>} */
 export async function exportTrading({ api }) {
-	const setup = await api.call(source);
-	const { adopted, editions } = setup;
+	const { adopted, editions, defaultLimits } = await api.call(source);
 	if (!adopted || !editions) return undefined;
 	if (!await refreshBrand()) throw new Refused({ code: "unavailable" });
 	for (const place of editions.places) place.name = pinName(place);
@@ -49,7 +48,7 @@ export async function exportTrading({ api }) {
 	const image = await exportImages(pins.map(itemOf));
 	return {
 		...without(editions, ["on", "issued", "certified"]),
-		...editions.paced && { defaultLimits: packPins(editions).filter(pin => pin.limit === defaultLimit(eventSize(setup))).map(({ id }) => id) },
+		...editions.paced && { defaultLimits },
 		pictures: Object.fromEntries(pins.map(pin => [pin.id, image(itemOf(pin))])),
 	};
 }

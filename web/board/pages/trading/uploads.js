@@ -106,10 +106,10 @@ function drawBatch(board, batch) {
 	const { n, all } = countSaved(batch);
 	if (action.busy) return progress(lookWords.savingPictures({ n: Math.min(n + 1, all), all }), n / all || undefined);
 	return n < all && callout("warning",
-		h("div", { role: "alert" },
+		h("div", { role: "alert", className: "stack" },
 			h("p", {}, lookWords.picturesSaved({ n, all })),
-			explainFully(action.error, "edition"),
-			h("ul", {}, uploads.map(({ file, error }) => !!error && h("li", {}, h("bdi", {}, file.name), ": ", explainFully(error, "edition"))))),
+			h("ul", {}, uploads.map(({ file, error }) => !!error && h("li", {}, h("bdi", {}, file.name), ": ", explainFully(error, "edition")))),
+			explainFully(action.error, "edition")),
 		pending(batch).length > 0 && actions(button(words.retry, { action, run: () => run(board, batch) })));
 }
 

@@ -76,6 +76,8 @@ func (d *draft) limit(e fact.Edition) (limit uint32, typed bool) {
 		return was.Limit, false
 	case untouched:
 		return standard, false
+	case d.fixed && d.inForce.Pacing.On() && e.Limit == was.Limit: // the default may have changed since it was fixed
+		return e.Limit, d.inForce.Label(e.ID).GetTypedLimit()
 	}
 	return e.Limit, e.Limit != standard || e.Limit == was.Limit && d.inForce.Label(e.ID).GetTypedLimit()
 }

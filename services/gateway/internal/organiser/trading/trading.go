@@ -41,6 +41,9 @@ func (h *Handler) GetTrading(ctx context.Context, req *gatewayv1.GetTradingReque
 	}
 	for _, e := range latest.List {
 		if e.Series != 0 {
+			if latest.Pacing.On() && e.Limit != 0 && !latest.Label(e.ID).GetTypedLimit() {
+				b.DefaultLimits = append(b.DefaultLimits, uint32(e.ID))
+			}
 			continue
 		}
 		sign := gatewayv1.Sign_builder{Edition: uint32(e.ID), Code: c.Label(e.ID).GetCode(), Visits: c.Visits[uint32(e.ID)]}
