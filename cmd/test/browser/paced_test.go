@@ -196,7 +196,7 @@ func (e *pacedEvent) showOff(ana, ben player) {
 	ana.showView("tap")
 	ana.check("worn")
 	ben.showView("friends")
-	ben.tapOn(".pinboard button:has(.serial)")
+	ben.click(usable(".pinboard button", `/Ana.*\d/.test(e.textContent)`))
 	ben.check("friend-worn")
 }
 
