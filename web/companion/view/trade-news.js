@@ -71,7 +71,7 @@ export function tradeNews(visit) {
 		if (document.querySelector(".reveal[open], .connect:not([hidden])")) return;
 		const outcome = store.state.editions && store.state.holdings && signs.outcomes.shift();
 		if (outcome) return showVisit(visit, outcome);
-		if (document.querySelector("dialog[open]")) return; // a toast would be behind it
+		if (document.querySelector("dialog")) return; // a toast would be behind it
 		announceNewest();
 		const kept = !hasToast() && trading.takeEnded(); // it has no card, so it always needs a toast
 		if (kept) tradeToast(naming(words.offerEnded, pinName(kept)), "trade-ended");
