@@ -106,7 +106,7 @@ const holdSwaps = `(animate => !!(window.swaps = [], Element.prototype.animate =
 	return animation;
 }))(Element.prototype.animate)`
 
-// TestCompanionCollection follows two people who design a pin, swap pins, and find them on the board and in the album.
+// TestCompanionCollection follows two people who design a pin, meet, and find each other under Friends and Teams.
 func TestCompanionCollection(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 6*harness.Timeout)

@@ -125,7 +125,7 @@ func TestCompanionRecap(t *testing.T) {
 	v.click(usable(`.closing a[href="#recap"]`, "true"))
 
 	const facts = " recap of GopherConf Lisbon: 1 friend, 2 of 3 backgrounds."
-	anonymous := []string{"GopherConf Lisbon", "pin", "1", "backgrounds", "2", "/3"}
+	anonymous := []string{"GopherConf Lisbon", "friend", "1", "backgrounds", "2", "/3"}
 	v.showsRecap("Ana Sousa’s"+facts, slices.Insert(slices.Clone(anonymous), 1, "Ana Sousa")...)
 	v.checkView("recap")
 	v.picture("recap")

@@ -42,12 +42,12 @@ const teamsMet = (/** @type {Setup} */ setup) => Math.min(Math.ceil(setup.teams.
 const bar = (/** @type {number} */ part) => h("i", { className: "bar", style: { "--part": part } });
 
 /**
- * The phone does not scroll, so a list starts at the row before the spotlight if that would be out of view.
+ * The phone does not scroll, so a list is centred on the spotlight if that would be out of view.
  * @param {Pictured[]} all @param {{ spotlight: string, rows: number, earned: number }} view the rows that fit, and how many items are unlocked
  */
 function inView(all, { spotlight, rows, earned }) {
 	const row = Math.floor(all.findIndex(({ id }) => id === spotlight) / columns);
-	const from = row < rows ? 0 : (row - 1) * columns;
+	const from = row < rows ? 0 : (row - Math.floor(rows / 2)) * columns;
 	return all.slice(from, from + (rows + 1) * columns).map((item, i) => ({ item, open: from + i < earned || item.id === spotlight }));
 }
 
@@ -159,7 +159,7 @@ function awards(setup, spotlight) {
 	return collection(setup, "awards", h("section", { className: "awards" },
 		h("ul", { className: "medals panel" }, drawMedals(setup)),
 		h("h2", {}, awardWords.backgrounds, " ", h("small", {}, `${earned} / ${setup.collectibles.length}`)),
-		h("ul", { className: "gallery felt" }, inView(setup.collectibles, { spotlight, rows: 2, earned }).map(drawCollectible))));
+		h("ul", { className: "gallery felt" }, inView(setup.collectibles, { spotlight, rows: 1, earned }).map(drawCollectible))));
 }
 
 /** @param {{ item: Pictured, open: boolean }} tile */
