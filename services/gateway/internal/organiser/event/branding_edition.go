@@ -27,6 +27,6 @@ func (h *Handler) checkEditionPicture(ctx context.Context, edition uint32, pictu
 // recordEditionPicture writes the hash of a saved picture to the log. After a failure, a background job does so.
 func (h *Handler) recordEditionPicture(ctx context.Context, edition uint32) {
 	if err := h.Schedule.Follow(ctx); err != nil {
-		h.Logger.Warn("recording a pin's picture in the log failed, retrying", "edition", edition, "error", err)
+		h.Logger.Warn("the log lacks a pin's new picture until the schedule job records it", "edition", edition, "error", err)
 	}
 }
