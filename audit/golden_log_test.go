@@ -95,8 +95,8 @@ func testGoldenLog(t *testing.T, name string, want []fact.Fact, refusals []fact.
 		t.Fatal(err)
 	}
 	if report.Trading != nil && report.Rarity == nil { // the report was recorded before that field existed
-		if r := got.Rarity; len(r.Changes) != 1 || r.Changes[0].Kind != audit.RarityRestore || r.Unrecorded != 2 {
-			t.Errorf("got %+v, want the restore, and two editions without an appearance", r)
+		if r := got.Rarity; len(r.Changes) != 2 || r.Changes[0].Kind != audit.RarityOdds || r.Changes[1].Kind != audit.RarityRestore || r.Unrecorded != 2 {
+			t.Errorf("got %+v, want the end of trading, the restore, and two editions without an appearance", r)
 		}
 		got.Rarity = nil
 	}

@@ -116,6 +116,8 @@ func (l *ledger) enter(e fact.Entry, payload []byte) {
 		l.postpone(e, payload)
 	case fact.Restored:
 		l.postpone(e, payload)
+	case fact.PackOpened:
+		l.rarity.open(e.Seq, f)
 	case fact.CopyOffered:
 		l.put(ledgerOffers, e.Seq, terms{f.Wearer, f.Friend, f.Copy, f.Wanted})
 	case fact.OfferAnswered:

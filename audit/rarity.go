@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 
+	"pinfold/art/enamel"
 	"pinfold/internal/domain/fact"
 )
 
@@ -25,11 +27,11 @@ type RarityKind string
 
 // The values of RarityKind.
 const (
-	RarityOdds       RarityKind = "ODDS"       // what packs hold, or how many a wearer can open
+	RarityOdds       RarityKind = "ODDS"       // what packs and limited places give, or how many packs a wearer can open
 	RarityLimit      RarityKind = "LIMIT"      // the limit of an edition that has copies
 	RarityDays       RarityKind = "DAYS"       // the days of an edition that has copies
 	RarityAppearance RarityKind = "APPEARANCE" // the name, design or picture of an edition that has copies
-	RarityTwin       RarityKind = "TWIN"       // two editions look the same, and at least one is limited
+	RarityTwin       RarityKind = "TWIN"       // a limited edition shares its art, or shares its name with another limited one
 	RarityRestore    RarityKind = "RESTORE"    // a restore, after which lost copies are issued again
 )
 
@@ -66,14 +68,16 @@ type rarityLog struct {
 	rules  fact.Editions
 	copies map[fact.EditionID]uint64
 	latest map[fact.EditionID]map[RarityKind]int // the indexes of the changes that count an edition's next copy
-	seen   map[[32]byte]fact.Edition             // by the hash of any art that issued copies have had
+	seen   map[[32]byte]fact.Edition             // by the hash of any art or name that issued copies have had
 	twins  map[[2]fact.EditionID]bool
+
+	firstPack, firstEarned fact.Seq // the first packs that were not early
 }
 
 func newRarityLog() *rarityLog {
 	return &rarityLog{
 		Rarity: Rarity{Changes: []RarityChange{}}, copies: map[fact.EditionID]uint64{}, latest: map[fact.EditionID]map[RarityKind]int{},
-		seen: map[[32]byte]fact.Edition{}, twins: map[[2]fact.EditionID]bool{},
+		seen: map[[32]byte]fact.Edition{}, twins: map[[2]fact.EditionID]bool{}, firstPack: math.MaxUint64, firstEarned: math.MaxUint64,
 	}
 }
 
@@ -121,11 +125,30 @@ func (r *rarityLog) restore(c RarityChange, f fact.Restored) {
 	r.add(c, RarityRestore, fmt.Sprintf("epoch %d: numbers that were issued after the backup can be issued again", f.Epoch), allLimited)
 }
 
+// open notes a pack as soon as it is read, which may be before earlier adoptions take effect.
+func (r *rarityLog) open(seq fact.Seq, f fact.PackOpened) {
+	if f.Early {
+		return
+	}
+	r.firstPack = min(r.firstPack, seq)
+	if f.Pack > 1 {
+		r.firstEarned = min(r.firstEarned, seq)
+	}
+}
+
+// hasStarted reports whether an adoption comes after the set-up. Under pacing, trial packs are part of the set-up: early ones, and starter
+// packs at an event without an opening.
+func (r *rarityLog) hasStarted(seq fact.Seq, next fact.Editions) bool {
+	if !r.rules.Pacing.On() || !next.Pacing.On() {
+		return len(r.copies) > 0
+	}
+	return r.copies[allLimited] > 0 || r.firstEarned < seq || r.rules.Pacing.First != 0 && r.firstPack < seq
+}
+
 func (r *rarityLog) adopt(c RarityChange, f fact.EditionsAdopted) {
 	c.Operator = f.Operator
 	old, next := r.rules, f.Editions
-	// Until the first limited copy, a paced event is being set up: starter packs have no odds, and the limits follow the guest list.
-	started := r.copies[allLimited] > 0 || len(r.copies) > 0 && (!old.Pacing.On() || !next.Pacing.On())
+	started := r.hasStarted(c.Seq, next)
 	odds := packChanges(old, next)
 	before, after := byID(old.List), byID(next.List)
 	for _, id := range slices.Sorted(maps.Keys(byID(slices.Concat(old.List, next.List)))) {
@@ -133,7 +156,7 @@ func (r *rarityLog) adopt(c RarityChange, f fact.EditionsAdopted) {
 		if r.copies[id] > 0 && (started || is.Limit != 0) {
 			r.compare(c, was, is)
 		}
-		if was.Weight != is.Weight || is.Weight != 0 && r.copies[id] == 0 && describeOdds(was) != describeOdds(is) {
+		if was.Weight != is.Weight || r.copies[id] == 0 && describeOdds(was) != describeOdds(is) {
 			odds = append(odds, fmt.Sprintf("edition %d: %s -> %s", id, describeOdds(was), describeOdds(is)))
 		}
 		if r.copies[id] > 0 {
@@ -149,6 +172,9 @@ func (r *rarityLog) adopt(c RarityChange, f fact.EditionsAdopted) {
 
 // compare lists the changes to an edition that has copies.
 func (r *rarityLog) compare(c RarityChange, was, is fact.Edition) {
+	if was.Limit == 0 && is.Limit != 0 {
+		r.copies[allLimited] += r.copies[was.ID]
+	}
 	if was.Limit != is.Limit {
 		r.add(c, RarityLimit, describeLimit(was.Limit)+" -> "+describeLimit(is.Limit), was.ID)
 	}
@@ -167,20 +193,35 @@ func (r *rarityLog) findTwins(c RarityChange) {
 		if e.Limit != 0 && !e.Appearance.Recorded() {
 			r.Unrecorded++
 		}
-		other, found := seen[e.Appearance.Art]
-		pair := [2]fact.EditionID{min(e.ID, other.ID), max(e.ID, other.ID)}
-		if found && other.ID != e.ID && (e.Limit != 0 || other.Limit != 0) && !r.twins[pair] {
-			r.twins[pair] = true
-			r.add(c, RarityTwin, fmt.Sprintf("edition %d has the design and picture of edition %d", e.ID, other.ID), pair[:]...)
+		if other, found := seen[e.Appearance.Art]; found && (e.Limit != 0 || other.Limit != 0) {
+			r.addTwins(c, e.ID, other.ID, "design and picture")
+		}
+		if other := seen[e.Appearance.Name]; e.Limit != 0 && other.Limit != 0 && (isRenamed(e) || isRenamed(other)) {
+			r.addTwins(c, e.ID, other.ID, "name")
 		}
 		remember(seen, e)
 	}
 }
 
-// remember records which edition has an art. It prefers the first limited one.
-func remember(byArt map[[32]byte]fact.Edition, e fact.Edition) {
-	if e.Appearance.Recorded() && byArt[e.Appearance.Art].Limit == 0 {
-		byArt[e.Appearance.Art] = e
+func (r *rarityLog) addTwins(c RarityChange, id, other fact.EditionID, shared string) {
+	if pair := [2]fact.EditionID{min(id, other), max(id, other)}; id != other && !r.twins[pair] {
+		r.twins[pair] = true
+		r.add(c, RarityTwin, fmt.Sprintf("edition %d has the %s of edition %d", id, shared, other), pair[:]...)
+	}
+}
+
+// isRenamed reports whether an edition lacks its default name. Default names repeat after five series, with other art.
+func isRenamed(e fact.Edition) bool {
+	name, _ := enamel.HashEdition("", enamel.ForPacedEdition(uint32(e.ID)), nil)
+	return e.Appearance.Name != name
+}
+
+// remember records which edition has each hash. It prefers the first limited one.
+func remember(byHash map[[32]byte]fact.Edition, e fact.Edition) {
+	for _, hash := range [][32]byte{e.Appearance.Name, e.Appearance.Art} {
+		if e.Appearance.Recorded() && byHash[hash].Limit == 0 {
+			byHash[hash] = e
+		}
 	}
 }
 
@@ -198,6 +239,7 @@ func packChanges(old, next fact.Editions) (changes []string) {
 			changes = append(changes, fmt.Sprintf("%s: %v -> %v", what, was, is))
 		}
 	}
+	compare("trading on", !old.Off, !next.Off)
 	compare("pack size", old.Packs.Size, next.Packs.Size)
 	compare("packs per day", old.Packs.PerDay, next.Packs.PerDay)
 	compare("waiting packs", old.Packs.Waiting, next.Packs.Waiting)
@@ -227,6 +269,9 @@ func describePacing(p fact.Pacing) string {
 }
 
 func describeOdds(e fact.Edition) string {
+	if e.Series == 0 && e.Limit != 0 {
+		return fmt.Sprintf("at a place, %s, %s", describeLimit(e.Limit), describeDays(e.First, e.Last))
+	}
 	if e.Weight == 0 {
 		return "not in packs"
 	}

@@ -5,8 +5,10 @@ import (
 	"slices"
 	"testing"
 
+	"pinfold/art/enamel"
 	"pinfold/audit"
 	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
 )
 
 // An organiser changes a market's editions one save at a time.
@@ -96,12 +98,31 @@ func TestRarityChanges(t *testing.T) {
 			o.save(twin)
 			o.add(fact.PlaceVisited{Wearer: o.ben, Edition: 901, Day: o.today()})
 			o.save(func(e *fact.Editions) { e.Off = true })
-		}, []string{"TWIN [900 901] 1 1"}},
+		}, []string{"ODDS [] 1 1", "TWIN [900 901] 1 1", "ODDS [] 2 0"}},
 		"a twin of a former picture": {func(o *organiser) {
 			o.visit(o.ana)
 			o.save(func(e *fact.Editions) { e.List[2].Appearance = appearance(3, 8) })
 			o.save(twin)
-		}, []string{"APPEARANCE [900] 1 0", "TWIN [900 901] 1 0"}},
+		}, []string{"APPEARANCE [900] 1 0", "ODDS [] 1 0", "TWIN [900 901] 1 0"}},
+		"a namesake with other art": {func(o *organiser) {
+			o.save(func(e *fact.Editions) {
+				e.List = append(e.List, fact.Edition{ID: 901, Limit: 1, Appearance: appearance(3, 9)})
+			})
+			o.visit(o.ana)
+		}, []string{"TWIN [900 901] 0 1"}},
+		"better odds before the first rare pin": {func(o *organiser) {
+			o.save(func(e *fact.Editions) { e.Pacing = fact.Pacing{Attendees: 300, First: o.today()} })
+			o.save(func(e *fact.Editions) { e.Pacing.Attendees = 1 })
+			o.open(o.ana, 2)
+		}, []string{"ODDS [] 0 1"}},
+		"twelve default series": {func(o *organiser) {
+			o.save(func(e *fact.Editions) {
+				e.List = rules.PacedEditions(fact.Pacing{Attendees: 1, First: 1, Last: 365}).List
+				for i, one := range e.List {
+					e.List[i].Appearance.Name, e.List[i].Appearance.Art = enamel.HashEdition("", enamel.ForPacedEdition(uint32(one.ID)), nil)
+				}
+			})
+		}, nil},
 		"a restore": {func(o *organiser) {
 			kept := o.messages()
 			o.add(fact.Restored{Epoch: 2, Kept: fact.Seq(len(kept)), Root: rootOf(t, kept), Operator: "board"})
