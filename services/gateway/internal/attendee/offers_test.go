@@ -53,6 +53,7 @@ func (f *fair) testFoundWearable(t *testing.T) {
 	for what, c := range map[string]fact.Copy{"an only copy": only, "a rare spare": spareRare, "the first of two": ann.pin} {
 		wantTradeWait(t, what, tryGift(finder, ben.Trader, c), "YOUNG_SESSION", 24*time.Hour)
 	}
+	wantTradeWait(t, "a mark", finder.MarkForTrade(ctx, eventlog.CopyToProto(only), true), "YOUNG_SESSION", 24*time.Hour)
 	eventtest.NoError(t, finder.Answer(finder.Offer(ben.Trader, ben.pin, 0), false))
 
 	bens := ben.Visit(f.blue)

@@ -23,5 +23,11 @@ func (h *Handler) MarkForTrade(ctx context.Context, req *gatewayv1.MarkForTradeR
 	if !req.GetForTrade() {
 		return &gatewayv1.MarkForTradeResponse{}, h.Choices.Unmark(ctx, w, c.Edition)
 	}
+	switch _, until, err := h.caller(ctx); {
+	case err != nil:
+		return nil, err
+	case until != 0: // the mark would outlast the session, and the owner's app trusts it
+		return nil, h.refuseUntil("YOUNG_SESSION", until, "this new session cannot mark pins, unless an older session or the help desk allows it")
+	}
 	return &gatewayv1.MarkForTradeResponse{}, h.Choices.Mark(ctx, w, c)
 }

@@ -9,6 +9,7 @@ import (
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/vault/choicestore"
 	"pinfold/internal/vault/notestore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	logv1 "pinfold/proto/pinfold/log/v1"
@@ -45,7 +46,9 @@ func (r *reading) readFriends(ctx context.Context, ready bool) error {
 	incomplete := r.addMeetingTimes(ctx, candidates)
 	if unverified { // they show their own designs until a retry succeeds
 		for _, c := range read {
-			incomplete = append(incomplete, c.entry)
+			if chosen, err := choicestore.Get(r.Vault, c.wearer); err != nil || chosen.HasWorn() {
+				incomplete = append(incomplete, c.entry)
+			}
 		}
 	}
 	changed := settle(candidates, err == nil)
