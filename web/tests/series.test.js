@@ -52,8 +52,8 @@ test("the later of two crossed offers accepts the same terms, or else gives way"
 	async function answers(id, wanted) {
 		const given = [];
 		const offers = [mine, { id, sender: "f", copy: { edition: 102 }, wanted }];
-		await settleCrossed({ offers, answer: (offer, accept) => given.push(offer.id, accept) }, "f");
+		await settleCrossed({ offers, answer: (offer, accept) => given.push(offer.id, accept), reportEnded: () => given.push("reported") }, "f");
 		return given;
 	}
-	equal([await answers("9", 101), await answers("9", 103), await answers("9", 0), await answers("11", 101)], [["9", true], ["10", false], [], []]);
+	equal([await answers("9", 101), await answers("9", 103), await answers("9", 0), await answers("11", 101)], [["9", true], ["10", false, "reported"], [], []]);
 });

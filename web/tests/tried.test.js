@@ -1,6 +1,7 @@
-/** Declined trades, request ids, and refusals that end with time. */
+/** Declined trades, request ids, worn copies, stored certificates, and refusals that end with time. */
 
-import { bestSwap } from "../companion/model/editions.js";
+import { Certificates } from "../companion/model/certificates.js";
+import { bestSwap, copyToGive } from "../companion/model/editions.js";
 import { Trading } from "../companion/model/trading.js";
 import { describe } from "../companion/view/screen.js";
 import { Refused } from "../lib/api.js";
@@ -36,6 +37,10 @@ modelTest("a declined trade is not suggested again, to either side", async () =>
 
 	const received = { id: "8", sender: "f", recipient: "w", copy: { edition: 3, number: 1 }, wanted: 1 };
 	await update([received], 2);
+	await update([], 2);
+	equal(suggested(), [3, 2]); // the friend withdrew it
+
+	await update([received], 2);
 	await Promise.all([trading.answer(received, false), update([], 2)]);
 	equal(suggested(), ["none", 2]);
 });
@@ -59,4 +64,23 @@ test("a pause has its reason and the remaining time", () => {
 	const text = refusal => describe(Object.assign(new Refused({}), { metadata: { refusal, wait_ms: "61000", due_ms: "1910000000000" } }));
 	equal([text("JUST_DECLINED"), text("OFFERS_PAUSED")], [words.justDeclined({ n: 2 }), words.offersPaused({ n: 2 })]);
 	equal(/2030.*common spares/.test(text("YOUNG_SESSION")), true);
+});
+
+modelTest("offering and accepting give the same copy, even if it is worn", async () => {
+	const trading = new Trading(a.app, a.store);
+	await update([]);
+	equal(copyToGive({ ...trading.entries.get(1), worn: 2 }).number, trading.numberInReturn({ sender: "f", wanted: 1 }));
+});
+
+modelTest("a corrected name does not replace a complete certificate", async () => {
+	const app = { online: true };
+	const certificates = new Certificates(app, a.store);
+	async function download(served) {
+		app.call = async () => ({ certificate: btoa(JSON.stringify(served)) });
+		return JSON.parse(new TextDecoder().decode(await certificates.get(copies[0])));
+	}
+	await update([]);
+	await a.store.update(() => a.store.set({ editions: { ...editions, places: [{ ...editions.places[0], certified: true }] } }));
+	await download({ award: 7, name: "Tram" });
+	equal([await download({ award: 7 }), await download({ award: 9 })], [{ award: 7, name: "Tram" }, { award: 9 }]);
 });

@@ -7,6 +7,15 @@ import { serialize } from "./serialize.js";
 
 /** @typedef {{ edition: number, number: number }} Copy */
 
+/**
+ * Whether a certificate has a name or artwork that a newer one of the same fact lacks, because the organiser has corrected it since.
+ * @param {Uint8Array} older @param {Uint8Array} newer
+ */
+function showsMore(older, newer) {
+	const [was, is] = [older, newer].map(file => JSON.parse(new TextDecoder().decode(file)));
+	return was.award === is.award && ["name", "design"].some(part => part in was && !(part in is));
+}
+
 export class Certificates {
 	#app;
 	#store;
@@ -68,6 +77,8 @@ export class Certificates {
 	async #fetch(copy) {
 		const key = this.#key(copy);
 		const { certificate } = await this.#app.call("AuditService/GetCertificate", { copy });
+		const stored = this.stored(copy);
+		if (stored && showsMore(stored, fromBase64(certificate))) return stored;
 		if (this.#owned.has(key)) this.#store.set({ certificates: { files: { ...this.#files, [key]: certificate } } });
 		return fromBase64(certificate);
 	}

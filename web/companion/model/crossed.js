@@ -14,6 +14,7 @@ export async function settleCrossed(trading, friend) {
 	const agreed = theirs.wanted === mine.copy?.edition && mine.wanted === theirs.copy?.edition;
 	try {
 		await trading.answer(agreed ? theirs : mine, agreed);
+		if (!agreed) trading.reportEnded(mine);
 	} catch (error) {
 		if (!(error instanceof Refused)) throw error; // after a refusal, the cards show which offers are still open
 	}

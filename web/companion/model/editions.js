@@ -81,11 +81,11 @@ export function albumPages(entries) {
 	};
 }
 
-/** @param {Entry} entry */
-export const unwornCount = ({ numbers, worn }) => numbers.length - (worn ? 1 : 0);
+/** How many copies the wearer can give before the worn one would go. @param {Entry} entry */
+export const unwornCount = ({ numbers, worn = 0 }) => numbers.filter(number => number > worn).length;
 
-/** The copy that the wearer offers. It is the highest unworn one, so two offers cannot take an edition's last two copies. @param {Entry} entry */
-export const copyToGive = ({ id, numbers, worn }) => ({ edition: id, number: numbers.findLast(number => number !== worn) ?? worn ?? 0 });
+/** The copy that the wearer offers. It is the highest, which accepting also gives, so two trades cannot take an edition's last two copies. @param {Entry} entry */
+export const copyToGive = ({ id, numbers }) => ({ edition: id, number: numbers.at(-1) ?? 0 });
 
 /**
  * Returns the best swap in which both people give a spare and get a pin that they lack. It prefers pins of equal rarity, then a rare pin or

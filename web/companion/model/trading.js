@@ -127,7 +127,7 @@ export class Trading {
 			if (was?.nextPack && holdings.packs + holdings.nextPack > was.packs + was.nextPack) this.#earnedMs = Date.now();
 			const live = [...holdings.offers, ...holdings.trades].map(keyOf);
 			this.#gone.push(...was?.offers.filter(offer => offer.sender === this.#app.wearer && !this.#answered.has(offer.id) && !live.includes(keyOf(offer))) ?? []);
-			const undeclined = was?.offers.filter(offer => position?.epoch !== now?.epoch || this.#tradedOrWithdrawn(offer));
+			const undeclined = was?.offers.filter(offer => position?.epoch !== now?.epoch || !this.#mayBeDeclined(offer));
 			recordTried(this.#store, this.#app.wearer, { open: holdings.offers, undeclined });
 			// The wearer sees that these offers have arrived, so their next press is a new offer.
 			for (const { recipient } of holdings.offers) this.#unconfirmed.delete(recipient);
@@ -136,9 +136,10 @@ export class Trading {
 		}, { signal });
 	}
 
-	/** @param {TradeOffer} offer */
-	#tradedOrWithdrawn({ id, sender }) {
-		return this.#store.state.holdings?.trades.some(trade => trade.id === id) || sender === this.#app.wearer && this.#answered.has(id);
+	/** Whether an offer that is no longer open may have been declined. @param {TradeOffer} offer */
+	#mayBeDeclined({ id, sender, copy }) {
+		if (sender !== this.#app.wearer) return this.#answered.get(id) === false;
+		return !this.#answered.has(id) && !!copy && !!this.entries.get(copy.edition)?.numbers.includes(copy.number);
 	}
 
 	/**
@@ -189,6 +190,7 @@ export class Trading {
 	/** @param {string} friend @param {Entry} give @param {Entry} [get] absent for a gift */
 	async offer(friend, give, get) {
 		const terms = { friend, copy: copyToGive(give), wanted: get?.id ?? 0 };
+		const isRetry = this.#unconfirmed.has(friend); // the friend may have answered since
 		const requestId = this.#unconfirmed.get(friend) ?? crypto.randomUUID();
 		this.#unconfirmed.set(friend, requestId);
 		const made = await this.command("MakeOffer", { ...terms, requestId }).catch(error => {
@@ -199,6 +201,13 @@ export class Trading {
 		this.#unconfirmed.delete(friend);
 		recordTried(this.#store, this.#app.wearer, { open: [made] });
 		await this.#streamShows(() => this.offers.some(offer => offer.id === made.id));
+		if (isRetry) this.reportEnded(made);
+	}
+
+	/** Tells the wearer that their offer has ended, unless it is open or was accepted. @param {TradeOffer} offer */
+	reportEnded(offer) {
+		this.#gone.push(offer);
+		this.#store.notify();
 	}
 
 	/** Accepts, declines or withdraws an offer. @param {TradeOffer} offer @param {boolean} accept */

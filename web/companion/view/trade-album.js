@@ -91,7 +91,7 @@ const openPin = (visit, id) => openSheet(visit, () => {
 function tileState(visit, entry) {
 	const { limit, numbers, series } = entry;
 	if (isOwned(entry)) {
-		const facts = [limit > 0 && numberText(entry, numbers[0]), entry.worn && words.worn, entry.forTrade && canTrade(visit) && words.forTrade];
+		const facts = [limit > 0 && numberText(entry, entry.worn ?? numbers[0]), entry.worn && words.worn, entry.forTrade && canTrade(visit) && words.forTrade];
 		return { className: "owned", detail: facts.filter(Boolean).join(" · ") };
 	}
 	if (holdersOf(visit, entry).length > 0) return { className: "locked available", detail: words.friendHas };

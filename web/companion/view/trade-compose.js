@@ -17,14 +17,19 @@ import { drawTerms, friendName, getting, giving, naming, namingText, pageName, p
  * @typedef {{ give: number, get: number }} Chosen the ids of two editions. A gift has 0 for get
  */
 
-/** Asks before the wearer gives away their only copy. @param {Visit} visit @param {number} edition @param {TradeOffer} [offer] */
+/** Asks before the wearer gives away their only or worn copy. @param {Visit} visit @param {number} edition @param {TradeOffer} [offer] */
 export async function mayGive({ trading }, edition, offer) {
 	const entry = trading.entries.get(edition);
-	if (!entry || !trading.isLastCopy(entry, offer)) return true;
+	if (!entry) return true;
+	const buttons = { confirm: words.giveAway, cancel: common.no };
+	if (!trading.isLastCopy(entry, offer)) {
+		const number = offer ? trading.numberInReturn(offer) : entry.numbers.at(-1);
+		return !entry.worn || number !== entry.worn || confirmDanger({ title: pinName(entry), lines: [words.wornLeaves], ...buttons });
+	}
 	if (entry.forTrade && !entry.worn) return true; // they have already decided
 	const lines = [words.lastMeans({ name: `\u2068${pinName(entry)}\u2069` })];
 	if (entry.worn) lines.push(words.wornLeaves);
-	return confirmDanger({ title: words.lastAsk, lines, confirm: words.giveAway, cancel: common.no });
+	return confirmDanger({ title: words.lastAsk, lines, ...buttons });
 }
 
 /** Returns whether the offer was sent. @param {Visit} visit @param {string} friend @param {{ give: Entry, get?: Entry }} pins */

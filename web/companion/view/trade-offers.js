@@ -32,8 +32,8 @@ import { friendPin } from "./worn-copy.js";
 
 /** How often a friend's card checks whether their spares are due to be loaded again. */
 const checkSparesMs = 3_000;
-/** For this long after a meeting, each check loads them, because no stream reports that the friend has opened a pack. */
-const togetherMs = 120_000;
+/** The card also loads them this long after it appears, because no stream reports that the friend has opened a pack. */
+const reloadAfterMs = [6_000, 15_000, 30_000];
 
 /** @param {Visit} visit @param {TradeOffer} offer */
 export const otherParty = ({ app }, { sender, recipient }) => sender === app.wearer ? recipient : sender;
@@ -185,12 +185,15 @@ function cardsWith(visit, wearer) {
  */
 function followSpares(visit, friend, { list, signal }) {
 	const { store, trading } = visit;
+	let reloadsMs = reloadAfterMs.map(ms => Date.now() + ms);
 
 	function check() {
 		const isVisible = !document.hidden && !list.closest("[hidden]");
-		const { wearers = [], atMs = 0, scanned } = store.state.met ?? {};
-		const together = (!!scanned || wearers.includes(friend)) && Date.now() - (scanned?.atMs ?? atMs) < togetherMs;
-		if (isVisible && trading.owned.length > 0 && friendOf(visit, friend)) trading.loadSpares({ friend, opened: together });
+		const hasOffer = trading.offers.some(offer => otherParty(visit, offer) === friend);
+		if (!isVisible || hasOffer || !trading.owned.length || !friendOf(visit, friend)) return;
+		const later = reloadsMs.filter(ms => ms > Date.now());
+		trading.loadSpares({ friend, opened: later.length < reloadsMs.length });
+		reloadsMs = later;
 	}
 
 	if (trading.owned.length > 0) trading.loadSpares({ friend, opened: true });
