@@ -30,7 +30,7 @@ const (
 	Draw_DRAW_UNSPECIFIED Draw = 0
 	// By weight, like all other pins.
 	Draw_DRAW_WEIGHTED Draw = 1
-	// From a pool that is released day by day. Afterwards, release 7c49fcf cannot read the log.
+	// From a pool that is released day by day. Afterwards, releases without pacing cannot read the log.
 	Draw_DRAW_PACED Draw = 2
 )
 
