@@ -19,6 +19,7 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/harness"
 	"pinfold/internal/proof/merkle"
+	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/storage/natsd"
 	"pinfold/internal/testkit/eventtest"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
@@ -171,7 +172,12 @@ func TestUpgradeToPacing(t *testing.T) {
 		t.Errorf("got the editions %v, want the released %v", got, released)
 	}
 	eventtest.NoError(t, ben.Answer(offer, true))
-	board.Save(eventtest.AddPlaces(5, "Lounge"))
+	edit := board.Edit(eventtest.AddPlaces(5, "Lounge"))
+	edit.SetDraw(gatewayv1.Draw_DRAW_WEIGHTED)
+	edit.SetReplaceCodes([]uint32{sign.GetEdition()})
+	_, err := board.SaveTrading(t.Context(), edit)
+	eventtest.NoError(t, err)
+	eventtest.NoError(t, ann.WearCopy(t.Context(), eventlog.CopyToProto(place)))
 	bens := append(ben.Pack(1), pack[0])
 	conn, err := cmdutil.DialLocal(c.forgotten[3].Address)
 	eventtest.NoError(t, err)
@@ -179,6 +185,17 @@ func TestUpgradeToPacing(t *testing.T) {
 	end, _ := c.LogEnd(t)
 	ben.At(client.New(conn)).WantPins(end, bens...)
 	c.await(c.forgotten...)
+
+	for _, r := range []harness.Replica{c.gateway, c.rewards} { // a rollback is still possible
+		r.Stop(t)
+		r.Binary = *beforePacing
+		r.Start(t)
+		c.await(r)
+	}
+	c.upgrade(c.rewards, c.gateway)
+	if worn := ann.Has(end).GetWorn(); eventlog.CopyFromProto(worn) != place {
+		t.Errorf("Ann wears %v, want %v", worn, place)
+	}
 
 	optIn := board.Edit(func(*gatewayv1.Editions) {})
 	optIn.SetDraw(gatewayv1.Draw_DRAW_PACED)
