@@ -16,7 +16,7 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-// TestBrowserRarePins follows a rare find to the wall, and a visit to the report.
+// TestBrowserRarePins follows a rare find to the wall, a visit to the report, and a lowered limit to the audit.
 func TestBrowserRarePins(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 4*harness.Timeout)
@@ -67,6 +67,11 @@ func TestBrowserRarePins(t *testing.T) {
 	if got, want := o.downloadReport("Places (CSV)"), harness.ReadText(t, filepath.Join(dir, "report-places.csv")); got != want {
 		t.Errorf("the board gives %q, and the command %q", got, want)
 	}
+	setup.GetEditions().GetPlaces()[0].SetLimit(150)
+	must(organiser.SaveTrading(ctx, gatewayv1.SaveTradingRequest_builder{Version: setup.GetVersion(), Editions: setup.GetEditions()}.Build()))
+	o.clicks("Run the audit")
+	o.reads("Changes to rarity")
+	o.until(`document.querySelector("#audit").textContent.includes("a limit of 200 -> a limit of 150")`)
 	must(nil, chromedp.Do(o.ctx, chromedp.EmulateViewport(320, 640)))
 	o.browse((&url.URL{Scheme: "file", Path: filepath.Join(dir, "report.html")}).String())
 	o.reads("Harbour Coffee", "Limited edition of 200", "Boathouse")

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"runtime"
+	"strings"
 
 	"pinfold/audit"
 	"pinfold/internal/platform/file"
@@ -51,7 +52,7 @@ func (f StoreFlags) audit(ctx context.Context, log eventlog.Log, progress func(c
 		b.RarityChangeCount = uint64(len(r.Changes)) + r.LeftOut
 		for _, c := range r.Changes[:min(len(r.Changes), shownFindings)] {
 			c.Detail = excerpt(c.Detail)
-			b.RarityChanges = append(b.RarityChanges, c.String())
+			b.RarityChanges = append(b.RarityChanges, strings.ReplaceAll(c.String(), "\n  ", "; "))
 		}
 	}
 	return b.Build(), nil
