@@ -303,7 +303,7 @@ hour: ## Watch the demo on three screen sizes, print memory use, save pictures i
 	$(RUN) TestHour -tags browser -timeout 90m ./cmd/test/browser -hour $(CURDIR)/build/hour -hour-times $(HOUR_TIMES) -hour-pages $(HOUR_PAGES)
 
 pictures: ## Retake the screenshots in docs/pictures
-	$(RUN) 'TestReadmePictures|TestBoardJourney|TestCompanionTrading' -tags browser -timeout 15m ./cmd/test/browser -pictures $(CURDIR)/docs/pictures
+	$(RUN) 'TestReadmePictures|TestBoardJourney|TestCompanionPacedEvening' -tags browser -timeout 15m ./cmd/test/browser -pictures $(CURDIR)/docs/pictures
 
 ##@ Packages
 

@@ -149,11 +149,12 @@ type player struct {
 	prefix  string // of screenshots
 	wearer  client.WearerID
 	friends map[any]bool
+	screens map[string][]byte // with -pictures
 }
 
 func (e *pacedEvent) newPlayer(lang, name string) player {
 	e.t.Helper()
-	p := player{prefix: fmt.Sprintf("%dd-%s-", e.days, name), friends: map[any]bool{}}
+	p := player{prefix: fmt.Sprintf("%dd-%s-", e.days, name), friends: map[any]bool{}, screens: map[string][]byte{}}
 	p.guest = look{lang, 360, "light"}.visit(e.browser, e.t, e.host, pinLink(e.browser, e.Fixture, e.t))
 	eventtest.NoError(e.t, chromedp.Do(p.ctx, chromedp.EmulateViewport(360, 640)))
 	p.press("redeem.CODE_KIND_JOIN.action")
@@ -170,4 +171,7 @@ func (p player) check(screen string) {
 	p.Helper()
 	p.finishAnimations()
 	p.checkLayout(p.prefix + screen)
+	if *pictures != "" {
+		p.screens[screen] = p.screenshot()
+	}
 }

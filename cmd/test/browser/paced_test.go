@@ -35,6 +35,9 @@ func (e *pacedEvent) play(anaLang, benLang string) {
 	}
 	e.useUpPacks(ana, "noMorePacks")
 	e.lookBack(ana)
+	if s := ana.screens; *pictures != "" {
+		keep(e.browser, e.t, "trading", 300, s["collection"], s["offer-card"], s["rare-owned"], s["worn"])
+	}
 }
 
 // openPack opens a pack with a button, and closes it again.

@@ -90,8 +90,8 @@ func (v guest) finishAnimations() {
 	})`)
 }
 
-// checkTrading checks a screen's layout once its animations have ended. With -pictures, it returns a screenshot.
-func (v guest) checkTrading(screen string) (picture []byte) {
+// checkTrading checks a screen's layout once its animations have ended.
+func (v guest) checkTrading(screen string) {
 	v.Helper()
 	v.finishAnimations()
 	v.checkLayout("trading-" + screen)
@@ -100,10 +100,6 @@ func (v guest) checkTrading(screen string) (picture []byte) {
 		v.capture("dark-trading-" + screen)
 		v.light("light")
 	}
-	if *pictures != "" {
-		picture = v.screenshot()
-	}
-	return picture
 }
 
 // checkTabsFit measures the tabs with their names in each language, on the narrowest phone.
@@ -199,7 +195,7 @@ func TestCompanionTrading(t *testing.T) {
 	ana.tapOn(fmt.Sprintf(`.available [value="%d"]`, lion))
 	ana.seesTrading(`hasSpare({ name: "Ben" })`)
 	ana.seesTrading("left({ n: 37, all: 40 })")
-	missing := ana.checkTrading("missing")
+	ana.checkTrading("missing")
 	ana.tapOn(".sheet .close")
 	ana.until(fmt.Sprintf(`!document.querySelector("dialog") && (window.tile = document.querySelector('.series [value="%d"]'), tile.focus(), true)`, lion+1))
 	v.editTrading(func(e *gatewayv1.Editions) { e.GetSeries()[0].SetName("Animals") })
@@ -210,7 +206,7 @@ func TestCompanionTrading(t *testing.T) {
 	ben.showView("me")
 	ana.tapOn(".collection .pinboard button")
 	ana.wantTexts(".sheet .terms bdi", "Fox", "Cat")
-	swap := ana.checkTrading("friend")
+	ana.checkTrading("friend")
 	ana.tapOn(".sheet .send")
 	ana.seesTrading(`offerTo({ name: "Ben" })`)
 	ben.tapOn("#met .trade-offered")
@@ -291,11 +287,9 @@ func TestCompanionTrading(t *testing.T) {
 	ana.tapOn(".packs .act")
 	ana.until(`document.querySelectorAll(".reveal .copy").length === 3`)
 	v.allInPacks()
-	pack := ana.checkTrading("mixed")
+	ana.checkTrading("mixed")
 	ana.tapOn(".reveal .done")
-	if album := ana.checkTrading("album"); *pictures != "" {
-		keep(v.browser, t, "trading", 300, pack, missing, swap, album)
-	}
+	ana.checkTrading("album")
 
 	t.Log("The album opens offline, and a sign waits for the connection")
 	ana.goOffline()
