@@ -266,3 +266,19 @@ func TestPacedPictures(t *testing.T) {
 		t.Error("the set-up is not reported as finished")
 	}
 }
+
+func TestTwinsByNameAndPicture(t *testing.T) {
+	t.Parallel()
+	e := startExpecting(t, 100)
+	b, picture := e.board(), eventtest.NoisePNG(t, 64)
+	places := b.SavePaced(0, eventtest.AddPlaces(5, "Tram", "Bus", "tram"), eventtest.AddPlaces(0, "Tram")).GetEditions().GetPlaces()
+	upload := func(place int) error {
+		_, err := eventtest.SaveBranding(t, e.Host, eventtest.BrandingRequest{Item: fmt.Sprint("edition/", places[place].GetId())}, picture)
+		return err
+	}
+	e.Must(upload(0))
+	e.Must(upload(1))
+	eventtest.WantField(t, upload(2), "twin")
+	e.Must(upload(3))
+	eventtest.WantField(t, e.trySave(b.EditPaced(0, func(f *gatewayv1.Editions) { f.GetPlaces()[1].SetName("Tram") })), "twin")
+}

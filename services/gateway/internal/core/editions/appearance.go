@@ -1,8 +1,10 @@
 package editions
 
 import (
+	"bytes"
 	"slices"
 	"strconv"
+	"strings"
 
 	"google.golang.org/grpc/codes"
 
@@ -47,9 +49,24 @@ func (c *Catalogue) defaultDesign(id fact.EditionID) enamel.Design {
 	return enamel.ForEdition(uint32(id))
 }
 
-// CheckTwins returns an error if a change makes an edition look like a limited one. Both lists need their appearance.
-func CheckTwins(before, after []fact.Edition) error {
-	was := map[fact.EditionID]fact.Edition{}
+// Look is what attendees can tell an edition by.
+type Look struct {
+	fact.Edition
+	name    string // as typed
+	picture []byte
+}
+
+// Looks returns the look of each edition with these pictures.
+func (c *Catalogue) Looks(pictures map[uint32][]byte) (looks []Look) {
+	for _, e := range c.WithAppearance(pictures) {
+		looks = append(looks, Look{e, c.Label(e.ID).GetName(), pictures[uint32(e.ID)]})
+	}
+	return looks
+}
+
+// CheckTwins returns an error if a change makes an edition look like a limited one.
+func CheckTwins(before, after []Look) error {
+	was := map[fact.EditionID]Look{}
 	for _, e := range before {
 		was[e.ID] = e
 	}
@@ -58,19 +75,24 @@ func CheckTwins(before, after []fact.Edition) error {
 			if !areTwins(e, other) || areTwins(was[e.ID], was[other.ID]) {
 				continue
 			}
-			if was[e.ID].Appearance.Art == e.Appearance.Art { // name the changed one first
+			if was[e.ID].Appearance == e.Appearance { // name the changed one first
 				e, other = other, e
 			}
 			metadata := map[string]string{
 				"field": "twin", "edition": strconv.FormatUint(uint64(e.ID), 10), "other": strconv.FormatUint(uint64(other.ID), 10),
 			}
 			return serve.ErrorTelling(metadata, codes.InvalidArgument, gatewayv1.Reason_REASON_MALFORMED,
-				"edition %d would look like edition %d, and one of them is limited: choose another design or picture", e.ID, other.ID)
+				"edition %d would look like edition %d, and one of them is limited: choose another picture, or another name and design", e.ID, other.ID)
 		}
 	}
 	return nil
 }
 
-func areTwins(a, b fact.Edition) bool {
-	return a.Appearance.Art == b.Appearance.Art && (a.Limit != 0 || b.Limit != 0)
+func areTwins(a, b Look) bool {
+	if a.Appearance.Art == b.Appearance.Art {
+		return a.Limit != 0 || b.Limit != 0
+	}
+	// A common pin may have a rare version, which has another frame.
+	sameName := a.name != "" && strings.EqualFold(a.name, b.name)
+	return a.Limit != 0 && b.Limit != 0 && sameName && a.picture != nil && bytes.Equal(a.picture, b.picture)
 }

@@ -21,7 +21,7 @@ func (h *Handler) checkEditionPicture(ctx context.Context, edition uint32, pictu
 	pictures := map[uint32][]byte{}
 	maps.Copy(pictures, ev.Pictures)
 	pictures[edition] = picture
-	return editions.CheckTwins(c.WithAppearance(ev.Pictures), c.WithAppearance(pictures))
+	return editions.CheckTwins(c.Looks(ev.Pictures), c.Looks(pictures))
 }
 
 // recordEditionPicture writes the hash of a saved picture to the log. After a failure, a background job does so.

@@ -120,16 +120,15 @@ func newDraft(c *editions.Catalogue, ev editions.Event, req *gatewayv1.SaveTradi
 // finish adds the automatic values to the rules, and checks for twins.
 func (d *draft) finish(ev editions.Event) error {
 	next := editions.Catalogue{Editions: d.rules, Labels: d.labels.Build(), Issued: d.inForce.Issued}
-	list := next.WithAppearance(ev.Pictures)
 	if d.hashed {
-		next.List, ev.Expected = list, d.labels.Attendees
+		next.List, ev.Expected = next.WithAppearance(ev.Pictures), d.labels.Attendees
 		d.rules = next.Wanted(ev)
 	}
 	switch d.draw {
 	case gatewayv1.Draw_DRAW_UNSPECIFIED:
 		return nil
 	case gatewayv1.Draw_DRAW_WEIGHTED, gatewayv1.Draw_DRAW_PACED:
-		return editions.CheckTwins(d.inForce.WithAppearance(ev.Pictures), list)
+		return editions.CheckTwins(d.inForce.Looks(ev.Pictures), next.Looks(ev.Pictures))
 	}
 	return serve.Malformed("draw", fmt.Errorf("%d: want DRAW_WEIGHTED or DRAW_PACED", d.draw))
 }
