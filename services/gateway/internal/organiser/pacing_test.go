@@ -282,3 +282,14 @@ func TestTwinsByNameAndPicture(t *testing.T) {
 	e.Must(upload(3))
 	eventtest.WantField(t, e.trySave(b.EditPaced(0, func(f *gatewayv1.Editions) { f.GetPlaces()[1].SetName("Tram") })), "twin")
 }
+
+func TestRepeatedThemeIsNoTwin(t *testing.T) {
+	t.Parallel()
+	e := startExpecting(t, 0)
+	e.board().Save(func(*gatewayv1.Editions) {})
+	request := e.board().Edit(func(f *gatewayv1.Editions) {
+		f.SetSeries(append(f.GetSeries(), gatewayv1.Series_builder{Number: 13}.Build()))
+	})
+	request.SetDraw(gatewayv1.Draw_DRAW_WEIGHTED)
+	e.Must(e.trySave(request))
+}

@@ -44,11 +44,11 @@ func (d *draft) defaultDesign(e fact.Edition, try int) enamel.Design {
 		return standard(uint32(e.ID))
 	case d.inForce.Has(e.ID):
 		return d.inForce.Design(e.ID)
-	case e.ID < enamel.FirstCustomEdition:
+	case e.ID < enamel.FirstCustomEdition && (try == 0 || e.Limit == 0): // default designs repeat in later series
 		return standard(uint32(e.ID))
 	}
 	look := standard(uint32(e.ID))
-	if e.Series != 0 {
+	if e.Series != 0 && e.ID >= enamel.FirstCustomEdition {
 		look = standard(100*e.Series + 1)
 	}
 	look.Palette, look.Motif = "", ""

@@ -175,7 +175,7 @@ func (d *draft) addSeries(s *gatewayv1.Series, attendees uint32) {
 
 // addDefaults adds editions that have no form. Each keeps any label that it has.
 func (d *draft) addDefaults(list []fact.Edition) {
-	if !d.hashed {
+	if !d.hashed && d.draw == gatewayv1.Draw_DRAW_UNSPECIFIED {
 		d.rules.List = append(d.rules.List, list...)
 		return
 	}
