@@ -193,6 +193,7 @@ func TestPacedDesigns(t *testing.T) {
 type hookedRewards struct {
 	grpc.ClientConnInterface
 	hook atomic.Pointer[func() error]
+	down atomic.Bool // fails every call
 }
 
 func (r *hookedRewards) install(c *server.Config) {
@@ -203,6 +204,9 @@ func (r *hookedRewards) install(c *server.Config) {
 func (r *hookedRewards) afterCheck(hook func() error) { r.hook.Store(&hook) }
 
 func (r *hookedRewards) Invoke(ctx context.Context, method string, request, reply any, options ...grpc.CallOption) error {
+	if r.down.Load() {
+		return status.Error(codes.Internal, "injected outage")
+	}
 	err := r.ClientConnInterface.Invoke(ctx, method, request, reply, options...)
 	if strings.HasSuffix(method, "/GetOutcome") {
 		if hook := r.hook.Swap(nil); hook != nil {
@@ -292,4 +296,15 @@ func TestRepeatedThemeIsNoTwin(t *testing.T) {
 	})
 	request.SetDraw(gatewayv1.Draw_DRAW_WEIGHTED)
 	e.Must(e.trySave(request))
+}
+
+func TestUnhashedPicturesNeedNoRewards(t *testing.T) {
+	t.Parallel()
+	rewards := &hookedRewards{}
+	e := startExpecting(t, 0, rewards.install)
+	e.board().Save(func(*gatewayv1.Editions) {})
+	rewards.down.Store(true)
+	for _, item := range []string{"edition/101", "edition/110"} {
+		eventtest.MustSaveBranding(t, e.Host, eventtest.BrandingRequest{Item: item}, eventtest.NoisePNG(t, 64))
+	}
 }

@@ -27,6 +27,12 @@ func (c *Catalogue) Hashed() bool {
 	return c.Pacing.On() || len(c.List) > 0 && c.List[0].Appearance.Recorded()
 }
 
+// KnownUnhashed reports whether the cache shows that the event is not hashed. It calls no service.
+func (s *Source) KnownUnhashed() bool {
+	c := s.latest.Load()
+	return c != nil && c.seq >= s.Hub.LastEditions() && !c.Hashed()
+}
+
 // WithAppearance returns a copy of the list with the hashes of the labels and these pictures.
 func (c *Catalogue) WithAppearance(pictures map[uint32][]byte) []fact.Edition {
 	list := slices.Clone(c.List)

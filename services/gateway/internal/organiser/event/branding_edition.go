@@ -9,6 +9,9 @@ import (
 
 // checkEditionPicture returns an error if an edition may not get this picture, which is nil for none.
 func (h *Handler) checkEditionPicture(ctx context.Context, edition uint32, picture []byte) error {
+	if finished, err := h.Vault.Finished(); err == nil && !finished && h.Editions.KnownUnhashed() {
+		return nil
+	}
 	c, ev, err := h.Schedule.Snapshot(ctx)
 	switch {
 	case err != nil:
@@ -26,6 +29,9 @@ func (h *Handler) checkEditionPicture(ctx context.Context, edition uint32, pictu
 
 // recordEditionPicture writes the hash of a saved picture to the log. After a failure, a background job does so.
 func (h *Handler) recordEditionPicture(ctx context.Context, edition uint32) {
+	if h.Editions.KnownUnhashed() {
+		return
+	}
 	if err := h.Schedule.Follow(ctx); err != nil {
 		h.Logger.Warn("the log lacks a pin's new picture until the schedule job records it", "edition", edition, "error", err)
 	}
