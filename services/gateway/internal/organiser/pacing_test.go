@@ -308,3 +308,17 @@ func TestUnhashedPicturesNeedNoRewards(t *testing.T) {
 		eventtest.MustSaveBranding(t, e.Host, eventtest.BrandingRequest{Item: item}, eventtest.NoisePNG(t, 64))
 	}
 }
+
+func TestPacedHoursNameOperator(t *testing.T) {
+	t.Parallel()
+	e := startExpecting(t, 100)
+	e.send(e.dates(5, 6))
+	overnight := editRules(e.Gateway).edited(func(f *rulesForm) {
+		f.SetOpeningTime("20:00")
+		f.SetClosingTime("02:00")
+	})
+	e.send(overnight)
+	if got := e.lastAdoption(); got.Editions.Pacing.Last.String() != e.day(5) || got.Operator != "organiser" {
+		t.Errorf("got %v by %q, want one day, by the organiser", got.Editions.Pacing, got.Operator)
+	}
+}

@@ -179,7 +179,10 @@ func (m *Mover) complete(ctx context.Context, move *vaultv1.ScheduleMove, inForc
 func (m *Mover) moveEditions(ctx context.Context, move *vaultv1.ScheduleMove, inForce fact.Rules, operator string) error {
 	before := editions.Days{First: fact.Day(move.GetFirstDay()), Last: fact.Day(move.GetLastDay())}
 	if before == editions.EventDays(inForce) {
-		return nil
+		if m.Editions.KnownUnhashed() {
+			return nil
+		}
+		return m.changeEditions(ctx, operator, (*editions.Catalogue).Wanted) // the pacing also depends on the hours
 	}
 	return m.changeEditions(ctx, operator, func(c *editions.Catalogue, ev editions.Event) fact.Editions {
 		// A later adoption has completed or replaced the move, unless its pacing still has the old first day.
