@@ -130,6 +130,9 @@ func DefaultLimit(attendees uint32) uint32 {
 	return min(max(attendees/attendeesPerRareCopy, 1), MaxCopies)
 }
 
+// AttendeesFor returns a number of attendees whose [DefaultLimit] is limit.
+func AttendeesFor(limit uint32) uint32 { return min(limit, MaxCopies) * attendeesPerRareCopy }
+
 // DefaultSeries returns nine open and three limited editions. The id of each is 100 times the series plus its position from 1, and selects
 // its default design.
 func DefaultSeries(series, attendees uint32, first, last fact.Day) []fact.Edition {

@@ -322,3 +322,15 @@ func TestPacedHoursNameOperator(t *testing.T) {
 		t.Errorf("got %v by %q, want one day, by the organiser", got.Editions.Pacing, got.Operator)
 	}
 }
+
+func TestPacedSizeFollowsReleasedClient(t *testing.T) {
+	t.Parallel()
+	e := startExpecting(t, 30)
+	for _, attendees := range []uint32{300, 100} {
+		setup := e.board().Get(attendees)
+		e.Must(e.trySave(gatewayv1.SaveTradingRequest_builder{Version: setup.GetVersion(), Editions: setup.GetEditions()}.Build()))
+		if got := e.lastAdoption().Editions; got.Pacing.Attendees != attendees || got.List[9].Limit != attendees/10 {
+			t.Errorf("got %v and the limit %d, want both for %d attendees", got.Pacing, got.List[9].Limit, attendees)
+		}
+	}
+}

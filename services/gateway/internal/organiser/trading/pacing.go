@@ -40,6 +40,8 @@ func (d *draft) pace(ev editions.Event, req *gatewayv1.SaveTradingRequest) {
 	c, explicit := d.inForce, req.GetDraw() == gatewayv1.Draw_DRAW_PACED
 	if explicit {
 		d.labels.Attendees = cmp.Or(req.GetAttendees(), ev.Expected)
+	} else if limit := d.newDefaultLimit(req.GetEditions()); limit != 0 {
+		d.labels.Attendees = rules.AttendeesFor(limit)
 	}
 	attendees := cmp.Or(max(d.labels.Attendees, ev.Guests), c.Pacing.Attendees)
 	if d.fixed && c.Pacing.On() && d.labels.Attendees == ev.Expected {
@@ -64,6 +66,22 @@ func (d *draft) pace(ev editions.Event, req *gatewayv1.SaveTradingRequest) {
 	}
 }
 
+// newDefaultLimit returns the one value to which a form changes all default limits, or 0. That is how a client without `draw` resizes an event.
+func (d *draft) newDefaultLimit(form *gatewayv1.Editions) uint32 {
+	var limits []uint32
+	for _, s := range form.GetSeries() {
+		for _, e := range s.GetEditions() {
+			if was, _ := d.inForce.Find(fact.EditionID(e.GetId())); was.Limit == rules.DefaultLimit(d.inForce.Pacing.Attendees) {
+				limits = append(limits, e.GetLimit())
+			}
+		}
+	}
+	if limits = slices.Compact(limits); d.fixed || len(limits) != 1 || limits[0] == d.shownLimit {
+		return 0
+	}
+	return limits[0]
+}
+
 // limit returns the limit to adopt for an edition from the form, and whether the organiser typed it.
 func (d *draft) limit(e fact.Edition) (limit uint32, typed bool) {
 	if !d.rules.Pacing.On() || e.Series == 0 || e.Limit == 0 {
@@ -76,6 +94,8 @@ func (d *draft) limit(e fact.Edition) (limit uint32, typed bool) {
 		return was.Limit, false
 	case untouched:
 		return standard, false
+	case d.draw == gatewayv1.Draw_DRAW_UNSPECIFIED && was.Limit != 0 && e.Limit != was.Limit: // such a client expects its limits to stay
+		return e.Limit, true
 	case d.fixed && d.inForce.Pacing.On() && e.Limit == was.Limit: // the default may have changed since it was fixed
 		return e.Limit, d.inForce.Label(e.ID).GetTypedLimit()
 	}
