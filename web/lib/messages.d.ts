@@ -843,7 +843,8 @@ export interface Edition {
 	firstDay: string;
 	lastDay: string;
 	issued: number;
-	certified: boolean;
+	certified?: boolean;
+	typedLimit?: boolean;
 }
 
 export interface Editions {
@@ -853,7 +854,7 @@ export interface Editions {
 	packsPerDay: number;
 	series: Series[];
 	places: Edition[];
-	paced: boolean;
+	paced?: boolean;
 }
 
 export interface EmailChoices {
@@ -2864,6 +2865,7 @@ export interface TradingSetup {
 	finished: boolean;
 	saved: boolean;
 	defaultLimits: number[];
+	pacedAttendees: number;
 }
 
 export interface UnblockRequest {

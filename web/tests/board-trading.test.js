@@ -1,6 +1,6 @@
 /** The names of pins from pictures, and the board's saves of trading pins. */
 
-import { change, source } from "../board/pages/trading/editions.js";
+import { change, eventSize, isOutgrown, source } from "../board/pages/trading/editions.js";
 import { nameFromFile, pinsFromFiles } from "../board/pages/trading/filenames.js";
 import { confirmLimits } from "../board/pages/trading/limits.js";
 import { Store } from "../board/store.js";
@@ -34,7 +34,7 @@ test("only a new or lower limit of a pin with copies needs confirmation", async 
 });
 
 test("an older gateway saves a weighted event, but cannot start pacing", async () => {
-	let setup = { version: "1", editions: { on: true, paced: false, series: [], places: [{ id: 1, name: "Stage", certified: false }] } };
+	let setup = { version: "1", editions: { on: true, series: [], places: [{ id: 1, name: "Stage" }] } };
 	async function call(method, request) {
 		const [unknown] = JSON.stringify(request).match(/"(draw|paced|certified)"/) ?? [];
 		if (unknown) throw new Refused({ code: "invalid_argument", message: `unmarshal message: unknown field ${unknown}` });
@@ -46,4 +46,11 @@ test("an older gateway saves a weighted event, but cannot start pacing", async (
 	await change(board, editions => void (editions.on = false));
 	equal(setup.editions.on, false);
 	equal(await change(board, () => {}, { draw: "DRAW_PACED" }).catch(error => error.message), words.notUpgraded);
+});
+
+test("fixed limits keep their size when the guest list grows", () => {
+	for (const [limitsFixed, guests, size, warns] of [[false, 300, 300, false], [true, 300, 30, true], [true, 35, 30, false]]) {
+		const setup = { editions: { paced: true }, attendees: 30, pacedAttendees: 30, limitsFixed, guests };
+		equal([eventSize(setup), isOutgrown(setup)], [size, warns]);
+	}
 });

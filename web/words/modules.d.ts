@@ -777,6 +777,7 @@ declare module "*/words/board/trading.js" {
 		"limitTooLow": Template<"issued">;
 		"moreGuests": Template<"n">;
 		"noPublicURL": Template<"host">;
+		"outgrown": Template<"guests" | "n">;
 		"pinExists": Template<"name" | "series">;
 		"position": Template<"n" | "series">;
 		"release": [string, string];

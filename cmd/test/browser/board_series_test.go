@@ -145,6 +145,15 @@ func TestBoardSeries(t *testing.T) {
 	o.reads("Withdrawn", "Last bus", "4 copies")
 	o.servesBrand(`Object.keys(b.editions).length === 7`) // the withdrawn pin keeps its picture
 
+	t.Log("A typed limit counts as typed, even if it equals the default")
+	o.click(usable("button", `e.ariaLabel?.startsWith("Tram, pin")`))
+	o.enters("Number of copies", "4")
+	o.clicks("Save")
+	harness.Await(t, "the last default limit to become typed", func() bool {
+		setup := e.tradingSetup()
+		return setup.GetEditions().GetPaced() && len(setup.GetDefaultLimits()) == 0
+	})
+
 	finishEvent(t, e.Fixture)
 	o.reads("The event has finished", "Last bus")
 	o.until(`!document.querySelector("#trading :is(button, input)")`)

@@ -803,20 +803,21 @@ func (b0 GetTradingRequest_builder) Build() *GetTradingRequest {
 
 // TradingSetup is the organiser's view of trading.
 type TradingSetup struct {
-	state                    protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Version       string                 `protobuf:"bytes,1,opt,name=version,proto3"`
-	xxx_hidden_Adopted       bool                   `protobuf:"varint,2,opt,name=adopted,proto3"`
-	xxx_hidden_Editions      *Editions              `protobuf:"bytes,3,opt,name=editions,proto3"`
-	xxx_hidden_Signs         *[]*Sign               `protobuf:"bytes,4,rep,name=signs,proto3"`
-	xxx_hidden_Attendees     uint32                 `protobuf:"varint,5,opt,name=attendees,proto3"`
-	xxx_hidden_Guests        uint32                 `protobuf:"varint,6,opt,name=guests,proto3"`
-	xxx_hidden_LimitsFixed   bool                   `protobuf:"varint,7,opt,name=limits_fixed,json=limitsFixed,proto3"`
-	xxx_hidden_OpenJoining   bool                   `protobuf:"varint,8,opt,name=open_joining,json=openJoining,proto3"`
-	xxx_hidden_Finished      bool                   `protobuf:"varint,9,opt,name=finished,proto3"`
-	xxx_hidden_Saved         bool                   `protobuf:"varint,10,opt,name=saved,proto3"`
-	xxx_hidden_DefaultLimits []uint32               `protobuf:"varint,11,rep,packed,name=default_limits,json=defaultLimits,proto3"`
-	unknownFields            protoimpl.UnknownFields
-	sizeCache                protoimpl.SizeCache
+	state                     protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Version        string                 `protobuf:"bytes,1,opt,name=version,proto3"`
+	xxx_hidden_Adopted        bool                   `protobuf:"varint,2,opt,name=adopted,proto3"`
+	xxx_hidden_Editions       *Editions              `protobuf:"bytes,3,opt,name=editions,proto3"`
+	xxx_hidden_Signs          *[]*Sign               `protobuf:"bytes,4,rep,name=signs,proto3"`
+	xxx_hidden_Attendees      uint32                 `protobuf:"varint,5,opt,name=attendees,proto3"`
+	xxx_hidden_Guests         uint32                 `protobuf:"varint,6,opt,name=guests,proto3"`
+	xxx_hidden_LimitsFixed    bool                   `protobuf:"varint,7,opt,name=limits_fixed,json=limitsFixed,proto3"`
+	xxx_hidden_OpenJoining    bool                   `protobuf:"varint,8,opt,name=open_joining,json=openJoining,proto3"`
+	xxx_hidden_Finished       bool                   `protobuf:"varint,9,opt,name=finished,proto3"`
+	xxx_hidden_Saved          bool                   `protobuf:"varint,10,opt,name=saved,proto3"`
+	xxx_hidden_DefaultLimits  []uint32               `protobuf:"varint,11,rep,packed,name=default_limits,json=defaultLimits,proto3"`
+	xxx_hidden_PacedAttendees uint32                 `protobuf:"varint,12,opt,name=paced_attendees,json=pacedAttendees,proto3"`
+	unknownFields             protoimpl.UnknownFields
+	sizeCache                 protoimpl.SizeCache
 }
 
 func (x *TradingSetup) Reset() {
@@ -923,6 +924,13 @@ func (x *TradingSetup) GetDefaultLimits() []uint32 {
 	return nil
 }
 
+func (x *TradingSetup) GetPacedAttendees() uint32 {
+	if x != nil {
+		return x.xxx_hidden_PacedAttendees
+	}
+	return 0
+}
+
 func (x *TradingSetup) SetVersion(v string) {
 	x.xxx_hidden_Version = v
 }
@@ -967,6 +975,10 @@ func (x *TradingSetup) SetDefaultLimits(v []uint32) {
 	x.xxx_hidden_DefaultLimits = v
 }
 
+func (x *TradingSetup) SetPacedAttendees(v uint32) {
+	x.xxx_hidden_PacedAttendees = v
+}
+
 func (x *TradingSetup) HasEditions() bool {
 	if x == nil {
 		return false
@@ -1003,6 +1015,8 @@ type TradingSetup_builder struct {
 	Saved bool
 	// The paced editions whose limits come from the event's size, and were not typed.
 	DefaultLimits []uint32
+	// The number of attendees that the pacing in force assumes, or 0.
+	PacedAttendees uint32
 }
 
 func (b0 TradingSetup_builder) Build() *TradingSetup {
@@ -1020,6 +1034,7 @@ func (b0 TradingSetup_builder) Build() *TradingSetup {
 	x.xxx_hidden_Finished = b.Finished
 	x.xxx_hidden_Saved = b.Saved
 	x.xxx_hidden_DefaultLimits = b.DefaultLimits
+	x.xxx_hidden_PacedAttendees = b.PacedAttendees
 	return m0
 }
 
@@ -1298,7 +1313,7 @@ const file_pinfold_gateway_v1_organiser_proto_rawDesc = "" +
 	"\x13CorrectNameResponse\"_\n" +
 	"\x11GetTradingRequest\x12\x1c\n" +
 	"\tattendees\x18\x01 \x01(\rR\tattendees\x12,\n" +
-	"\x04draw\x18\x02 \x01(\x0e2\x18.pinfold.gateway.v1.DrawR\x04draw\"\x81\x03\n" +
+	"\x04draw\x18\x02 \x01(\x0e2\x18.pinfold.gateway.v1.DrawR\x04draw\"\xaa\x03\n" +
 	"\fTradingSetup\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\tR\aversion\x12\x18\n" +
 	"\aadopted\x18\x02 \x01(\bR\aadopted\x128\n" +
@@ -1311,7 +1326,8 @@ const file_pinfold_gateway_v1_organiser_proto_rawDesc = "" +
 	"\bfinished\x18\t \x01(\bR\bfinished\x12\x14\n" +
 	"\x05saved\x18\n" +
 	" \x01(\bR\x05saved\x12%\n" +
-	"\x0edefault_limits\x18\v \x03(\rR\rdefaultLimits\"`\n" +
+	"\x0edefault_limits\x18\v \x03(\rR\rdefaultLimits\x12'\n" +
+	"\x0fpaced_attendees\x18\f \x01(\rR\x0epacedAttendees\"`\n" +
 	"\x04Sign\x12\x18\n" +
 	"\aedition\x18\x01 \x01(\rR\aedition\x12\x12\n" +
 	"\x04code\x18\x02 \x01(\tR\x04code\x12\x12\n" +

@@ -33,7 +33,9 @@ type Editions struct {
 	xxx_hidden_PacksPerDay  uint32                 `protobuf:"varint,4,opt,name=packs_per_day,json=packsPerDay,proto3"`
 	xxx_hidden_Series       *[]*Series             `protobuf:"bytes,5,rep,name=series,proto3"`
 	xxx_hidden_Places       *[]*Edition            `protobuf:"bytes,6,rep,name=places,proto3"`
-	xxx_hidden_Paced        bool                   `protobuf:"varint,7,opt,name=paced,proto3"`
+	xxx_hidden_Paced        bool                   `protobuf:"varint,7,opt,name=paced,proto3,oneof"`
+	XXX_raceDetectHookData  protoimpl.RaceDetectHookData
+	XXX_presence            [1]uint32
 	unknownFields           protoimpl.UnknownFields
 	sizeCache               protoimpl.SizeCache
 }
@@ -142,6 +144,19 @@ func (x *Editions) SetPlaces(v []*Edition) {
 
 func (x *Editions) SetPaced(v bool) {
 	x.xxx_hidden_Paced = v
+	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 6, 7)
+}
+
+func (x *Editions) HasPaced() bool {
+	if x == nil {
+		return false
+	}
+	return protoimpl.X.Present(&(x.XXX_presence[0]), 6)
+}
+
+func (x *Editions) ClearPaced() {
+	protoimpl.X.ClearPresent(&(x.XXX_presence[0]), 6)
+	x.xxx_hidden_Paced = false
 }
 
 type Editions_builder struct {
@@ -160,8 +175,8 @@ type Editions_builder struct {
 	// The place pins, which come from signs.
 	Places []*Edition
 	// Whether the limited pins in packs are released day by day, instead of being drawn by weight. `SaveTrading` ignores
-	// this field.
-	Paced bool
+	// this field. It is absent unless true, because clients send it back, and older gateways reject it.
+	Paced *bool
 }
 
 func (b0 Editions_builder) Build() *Editions {
@@ -174,7 +189,10 @@ func (b0 Editions_builder) Build() *Editions {
 	x.xxx_hidden_PacksPerDay = b.PacksPerDay
 	x.xxx_hidden_Series = &b.Series
 	x.xxx_hidden_Places = &b.Places
-	x.xxx_hidden_Paced = b.Paced
+	if b.Paced != nil {
+		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 6, 7)
+		x.xxx_hidden_Paced = *b.Paced
+	}
 	return m0
 }
 
@@ -301,18 +319,21 @@ func (b0 Series_builder) Build() *Series {
 
 // Edition is one design of trading pin.
 type Edition struct {
-	state                protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Id        uint32                 `protobuf:"varint,1,opt,name=id,proto3"`
-	xxx_hidden_Name      string                 `protobuf:"bytes,2,opt,name=name,proto3"`
-	xxx_hidden_Design    *v1.Design             `protobuf:"bytes,3,opt,name=design,proto3"`
-	xxx_hidden_Limit     uint32                 `protobuf:"varint,4,opt,name=limit,proto3"`
-	xxx_hidden_Weight    uint32                 `protobuf:"varint,5,opt,name=weight,proto3"`
-	xxx_hidden_FirstDay  string                 `protobuf:"bytes,6,opt,name=first_day,json=firstDay,proto3"`
-	xxx_hidden_LastDay   string                 `protobuf:"bytes,7,opt,name=last_day,json=lastDay,proto3"`
-	xxx_hidden_Issued    uint32                 `protobuf:"varint,8,opt,name=issued,proto3"`
-	xxx_hidden_Certified bool                   `protobuf:"varint,9,opt,name=certified,proto3"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
+	state                  protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Id          uint32                 `protobuf:"varint,1,opt,name=id,proto3"`
+	xxx_hidden_Name        string                 `protobuf:"bytes,2,opt,name=name,proto3"`
+	xxx_hidden_Design      *v1.Design             `protobuf:"bytes,3,opt,name=design,proto3"`
+	xxx_hidden_Limit       uint32                 `protobuf:"varint,4,opt,name=limit,proto3"`
+	xxx_hidden_Weight      uint32                 `protobuf:"varint,5,opt,name=weight,proto3"`
+	xxx_hidden_FirstDay    string                 `protobuf:"bytes,6,opt,name=first_day,json=firstDay,proto3"`
+	xxx_hidden_LastDay     string                 `protobuf:"bytes,7,opt,name=last_day,json=lastDay,proto3"`
+	xxx_hidden_Issued      uint32                 `protobuf:"varint,8,opt,name=issued,proto3"`
+	xxx_hidden_Certified   bool                   `protobuf:"varint,9,opt,name=certified,proto3,oneof"`
+	xxx_hidden_TypedLimit  bool                   `protobuf:"varint,10,opt,name=typed_limit,json=typedLimit,proto3,oneof"`
+	XXX_raceDetectHookData protoimpl.RaceDetectHookData
+	XXX_presence           [1]uint32
+	unknownFields          protoimpl.UnknownFields
+	sizeCache              protoimpl.SizeCache
 }
 
 func (x *Edition) Reset() {
@@ -403,6 +424,13 @@ func (x *Edition) GetCertified() bool {
 	return false
 }
 
+func (x *Edition) GetTypedLimit() bool {
+	if x != nil {
+		return x.xxx_hidden_TypedLimit
+	}
+	return false
+}
+
 func (x *Edition) SetId(v uint32) {
 	x.xxx_hidden_Id = v
 }
@@ -437,6 +465,12 @@ func (x *Edition) SetIssued(v uint32) {
 
 func (x *Edition) SetCertified(v bool) {
 	x.xxx_hidden_Certified = v
+	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 8, 10)
+}
+
+func (x *Edition) SetTypedLimit(v bool) {
+	x.xxx_hidden_TypedLimit = v
+	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 9, 10)
 }
 
 func (x *Edition) HasDesign() bool {
@@ -446,8 +480,32 @@ func (x *Edition) HasDesign() bool {
 	return x.xxx_hidden_Design != nil
 }
 
+func (x *Edition) HasCertified() bool {
+	if x == nil {
+		return false
+	}
+	return protoimpl.X.Present(&(x.XXX_presence[0]), 8)
+}
+
+func (x *Edition) HasTypedLimit() bool {
+	if x == nil {
+		return false
+	}
+	return protoimpl.X.Present(&(x.XXX_presence[0]), 9)
+}
+
 func (x *Edition) ClearDesign() {
 	x.xxx_hidden_Design = nil
+}
+
+func (x *Edition) ClearCertified() {
+	protoimpl.X.ClearPresent(&(x.XXX_presence[0]), 8)
+	x.xxx_hidden_Certified = false
+}
+
+func (x *Edition) ClearTypedLimit() {
+	protoimpl.X.ClearPresent(&(x.XXX_presence[0]), 9)
+	x.xxx_hidden_TypedLimit = false
 }
 
 type Edition_builder struct {
@@ -470,8 +528,11 @@ type Edition_builder struct {
 	LastDay string
 	// The number of copies that exist or have existed. The update stream leaves it out.
 	Issued uint32
-	// Whether the log records this limited edition's appearance, so that its owners can get certificates.
-	Certified bool
+	// Whether the log records this limited edition's appearance, so that its owners can get certificates. It is absent
+	// unless true.
+	Certified *bool
+	// Only for `SaveTrading` under pacing: `limit` must not follow the event's size, even if it equals the default.
+	TypedLimit *bool
 }
 
 func (b0 Edition_builder) Build() *Edition {
@@ -486,7 +547,14 @@ func (b0 Edition_builder) Build() *Edition {
 	x.xxx_hidden_FirstDay = b.FirstDay
 	x.xxx_hidden_LastDay = b.LastDay
 	x.xxx_hidden_Issued = b.Issued
-	x.xxx_hidden_Certified = b.Certified
+	if b.Certified != nil {
+		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 8, 10)
+		x.xxx_hidden_Certified = *b.Certified
+	}
+	if b.TypedLimit != nil {
+		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 9, 10)
+		x.xxx_hidden_TypedLimit = *b.TypedLimit
+	}
 	return m0
 }
 
@@ -1231,21 +1299,22 @@ var File_pinfold_gateway_v1_trading_proto protoreflect.FileDescriptor
 
 const file_pinfold_gateway_v1_trading_proto_rawDesc = "" +
 	"\n" +
-	" pinfold/gateway/v1/trading.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a\x1cpinfold/card/v1/design.proto\x1a\x1cpinfold/log/v1/trading.proto\x1a\"pinfold/rewards/v1/ownership.proto\"\xff\x01\n" +
+	" pinfold/gateway/v1/trading.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a\x1cpinfold/card/v1/design.proto\x1a\x1cpinfold/log/v1/trading.proto\x1a\"pinfold/rewards/v1/ownership.proto\"\x8e\x02\n" +
 	"\bEditions\x12\x0e\n" +
 	"\x02on\x18\x01 \x01(\bR\x02on\x12\x1b\n" +
 	"\tpack_size\x18\x02 \x01(\rR\bpackSize\x12#\n" +
 	"\rwaiting_packs\x18\x03 \x01(\rR\fwaitingPacks\x12\"\n" +
 	"\rpacks_per_day\x18\x04 \x01(\rR\vpacksPerDay\x122\n" +
 	"\x06series\x18\x05 \x03(\v2\x1a.pinfold.gateway.v1.SeriesR\x06series\x123\n" +
-	"\x06places\x18\x06 \x03(\v2\x1b.pinfold.gateway.v1.EditionR\x06places\x12\x14\n" +
-	"\x05paced\x18\a \x01(\bR\x05paced\"\xa5\x01\n" +
+	"\x06places\x18\x06 \x03(\v2\x1b.pinfold.gateway.v1.EditionR\x06places\x12\x19\n" +
+	"\x05paced\x18\a \x01(\bH\x00R\x05paced\x88\x01\x01B\b\n" +
+	"\x06_paced\"\xa5\x01\n" +
 	"\x06Series\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x1b\n" +
 	"\tfirst_day\x18\x03 \x01(\tR\bfirstDay\x12\x19\n" +
 	"\blast_day\x18\x04 \x01(\tR\alastDay\x127\n" +
-	"\beditions\x18\x05 \x03(\v2\x1b.pinfold.gateway.v1.EditionR\beditions\"\xfa\x01\n" +
+	"\beditions\x18\x05 \x03(\v2\x1b.pinfold.gateway.v1.EditionR\beditions\"\xc3\x02\n" +
 	"\aEdition\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\rR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12/\n" +
@@ -1254,8 +1323,14 @@ const file_pinfold_gateway_v1_trading_proto_rawDesc = "" +
 	"\x06weight\x18\x05 \x01(\rR\x06weight\x12\x1b\n" +
 	"\tfirst_day\x18\x06 \x01(\tR\bfirstDay\x12\x19\n" +
 	"\blast_day\x18\a \x01(\tR\alastDay\x12\x16\n" +
-	"\x06issued\x18\b \x01(\rR\x06issued\x12\x1c\n" +
-	"\tcertified\x18\t \x01(\bR\tcertified\"\x15\n" +
+	"\x06issued\x18\b \x01(\rR\x06issued\x12!\n" +
+	"\tcertified\x18\t \x01(\bH\x00R\tcertified\x88\x01\x01\x12$\n" +
+	"\vtyped_limit\x18\n" +
+	" \x01(\bH\x01R\n" +
+	"typedLimit\x88\x01\x01B\f\n" +
+	"\n" +
+	"_certifiedB\x0e\n" +
+	"\f_typed_limit\"\x15\n" +
 	"\x13ListEditionsRequest\"-\n" +
 	"\x12GetHoldingsRequest\x12\x17\n" +
 	"\amin_seq\x18\x01 \x01(\x04R\x06minSeq\"D\n" +
@@ -1363,6 +1438,8 @@ func file_pinfold_gateway_v1_trading_proto_init() {
 	if File_pinfold_gateway_v1_trading_proto != nil {
 		return
 	}
+	file_pinfold_gateway_v1_trading_proto_msgTypes[0].OneofWrappers = []any{}
+	file_pinfold_gateway_v1_trading_proto_msgTypes[2].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

@@ -80,7 +80,7 @@ func TestPacedLimitsFollowGuests(t *testing.T) {
 	}
 	e.ImportList("*", eventtest.GuestHeader+rows.String(), eventtest.Into("Attendees", false))
 	awaitLimits("30 30 30")
-	if got := b.Get(0); got.GetAttendees() != 30 || got.GetGuests() != 300 || got.GetLimitsFixed() || e.lastAdoption().Editions.Pacing.Attendees != 300 {
+	if got := b.Get(0); got.GetAttendees() != 30 || got.GetGuests() != 300 || got.GetLimitsFixed() || got.GetPacedAttendees() != 300 {
 		t.Errorf("got %v, want 30 expected and pacing for 300 guests", got)
 	}
 	e.Must(e.trySave(openForm))
@@ -142,6 +142,9 @@ func TestPacedOptInAndOut(t *testing.T) {
 	e := startExpecting(t, 0)
 	b := e.board()
 	before := b.Save(eventtest.AddPlaces(5, "Visited", "New"))
+	if got := before.GetEditions(); got.HasPaced() || got.GetPlaces()[0].HasCertified() {
+		t.Errorf("got %v, want no field that an older gateway rejects", got)
+	}
 	eventtest.MustSaveBranding(t, e.Host, eventtest.BrandingRequest{Item: "edition/101"}, eventtest.NoisePNG(t, 64))
 	weighted := b.EditPaced(400)
 	weighted.SetDraw(gatewayv1.Draw_DRAW_WEIGHTED)
@@ -332,5 +335,15 @@ func TestPacedSizeFollowsReleasedClient(t *testing.T) {
 		if got := e.lastAdoption().Editions; got.Pacing.Attendees != attendees || got.List[9].Limit != attendees/10 {
 			t.Errorf("got %v and the limit %d, want both for %d attendees", got.Pacing, got.List[9].Limit, attendees)
 		}
+	}
+}
+
+func TestPacedTypedDefaultStays(t *testing.T) {
+	t.Parallel()
+	b := startExpecting(t, 200).board()
+	b.SavePaced(0, func(f *gatewayv1.Editions) { firstSeries(f)[9].SetTypedLimit(true) })
+	b.SavePaced(0)
+	if rare := firstSeries(b.SavePaced(300).GetEditions())[9:]; rare[0].GetLimit() != 20 || rare[1].GetLimit() != 30 {
+		t.Errorf("got %v, want the limits 20 and 30", rare)
 	}
 }

@@ -4,7 +4,7 @@ import words from "../../../words/board/overview.js";
 import { formatDay, formatTime } from "../../dates.js";
 import { pageURL } from "../../parts.js";
 import { isJoinable, uploadsEnd } from "../results/stage.js";
-import { eventSize } from "../trading/editions.js";
+import { eventSize, isOutgrown } from "../trading/editions.js";
 
 /**
  * @typedef {import("../../../lib/messages.js").TradingSetup} TradingSetup
@@ -42,7 +42,7 @@ function tradingStep(setup) {
 	if (!setup.editions?.on) return { ...step, done: true, text: words.tradingOff };
 	const n = eventSize(setup);
 	const done = setup.limitsFixed || (setup.editions.paced ? setup.saved || setup.guests >= n : setup.guests <= n);
-	return { ...step, done, hint: words.rareFor({ n }) };
+	return { ...step, done: done && !isOutgrown(setup), hint: words.rareFor({ n }) };
 }
 
 /** @param {Overview} o @param {Lifecycle} life @param {number} now @returns {Step[]} */

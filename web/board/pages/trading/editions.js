@@ -18,6 +18,7 @@ export const maxCopies = 1_000_000;
 export const defaultAttendees = 200;
 /** A shorter guest list is probably a trial. */
 export const fewestGuests = 20;
+const outgrownFactor = 1.5;
 const maxAttempts = 5;
 
 /** Call it only once the store has loaded. @param {Board} board */
@@ -43,10 +44,14 @@ export function findSeries(editions, number) {
 export const expectedAttendees = editions => attendeesPerRareCopy * Math.max(0, ...packPins(editions).map(({ limit }) => limit));
 
 /** The number of people that default limits are meant for. @param {TradingSetup} setup */
-export function eventSize({ editions, attendees, guests }) {
+export function eventSize({ editions, attendees, guests, limitsFixed, pacedAttendees }) {
+	if (limitsFixed && pacedAttendees) return pacedAttendees;
 	if (editions?.paced) return Math.max(attendees, guests) || defaultAttendees;
 	return editions && expectedAttendees(editions) || (guests >= fewestGuests ? guests : defaultAttendees);
 }
+
+/** Whether the guest list has become much larger than the pacing, which no longer follows it. @param {TradingSetup} setup */
+export const isOutgrown = ({ limitsFixed, pacedAttendees, guests }) => limitsFixed && pacedAttendees > 0 && guests >= outgrownFactor * pacedAttendees;
 
 export const motifName = (/** @type {Edition} */ { design }) => /** @type {Record<string, string>} */ (partNames.motifs)[design?.motif ?? ""] ?? "";
 export const pinName = (/** @type {Edition} */ pin) => pin.name || motifName(pin);
@@ -89,7 +94,7 @@ export const without = (value, keys) => JSON.parse(JSON.stringify(value, (key, p
 export function saveTrading({ api, store }, request) {
 	const write = () => api.call("OrganiserService/SaveTrading", request).catch(error => {
 		if (!isUnknownField(error) || request.draw === "DRAW_PACED") throw error;
-		return api.call("OrganiserService/SaveTrading", without(request, ["draw", "paced", "certified"]));
+		return api.call("OrganiserService/SaveTrading", without(request, ["draw"]));
 	});
 	return store.resource(source).save(write, saved => saved);
 }

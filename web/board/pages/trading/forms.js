@@ -101,13 +101,16 @@ function parseLimit({ limit, issued }, values) {
 /** @param {Edition[]} pins those that a form changes */
 const drawAuditNote = pins => pins.some(pin => pin.limit && pin.issued) && h("small", {}, words.audited);
 
-/** The fields that pins and places share. @param {Editor} editor @param {Trading} trading @param {{ id: number, placeholder?: string, limitHint: string }} options */
-function drawPinFields(editor, { board, pictures }, { id, placeholder, limitHint }) {
+/**
+ * The fields that pins and places share.
+ * @param {Editor} editor @param {Trading} trading @param {{ id: number, placeholder?: string, limitHint: string, onLimitInput?: () => void }} options
+ */
+function drawPinFields(editor, { board, pictures }, { id, placeholder, limitHint, onLimitInput }) {
 	const pin = findPin(setupOf(board).editions, id);
 	return pin && [
 		editor.field("name", { ...nameInput, placeholder }),
 		pictures.of(itemOf(pin)).draw({ label: pinName(pin) }),
-		editor.field("limit", { ...countInput, hint: pin.issued && pin.limit ? words.limitFixed : limitHint }),
+		editor.field("limit", { ...countInput, hint: pin.issued && pin.limit ? words.limitFixed : limitHint, onbeforeinput: onLimitInput }),
 		drawAuditNote([pin]),
 	];
 }
@@ -119,6 +122,7 @@ export function pinForm(trading, edition) {
 	const picture = pictures.of(itemOf(edition));
 	const pictureName = () => picture.chosen ? nameFromFile(picture.chosen.fileName) : "";
 	const seriesIn = (/** @type {Editions} */ { series }) => /** @type {Series} */ (series.find(one => one.editions.some(pin => pin.id === id)));
+	let limitTyped = false; // even if its value is the same
 
 	/** Whether a limit would apply to a new pin instead of this one. */
 	function staysCommon() {
@@ -138,6 +142,7 @@ export function pinForm(trading, edition) {
 			if (values.limit.trim() && staysCommon()) return replaceWithRare(seriesIn(editions), pin, countIn(values, "limit", maxCopies));
 			const limit = parseLimit(pin, values);
 			const rarityChanges = !limit !== !pin.limit;
+			if (editions.paced && (limitTyped || limit !== pin.limit)) pin.typedLimit = true;
 			pin.limit = limit;
 			if (rarityChanges) matchRarity(seriesIn(editions), pin);
 		},
@@ -154,6 +159,7 @@ export function pinForm(trading, edition) {
 		id,
 		placeholder: pictureName() || motifName(edition),
 		limitHint: staysCommon() ? words.staysCommon : words.pinLimitHint,
+		onLimitInput: () => void (limitTyped = true),
 	});
 	return { draw: () => editor.draw(drawFields) };
 }
@@ -214,7 +220,7 @@ export function attendeesForm(board) {
 		name: "trading-attendees",
 		labels: { attendees: words.attendees },
 		find: editions => editions,
-		read: editions => ({ attendees: String(editions.paced && setupOf(board).attendees || eventSize(setupOf(board))) }),
+		read: editions => ({ attendees: String(editions.paced && !setupOf(board).limitsFixed && setupOf(board).attendees || eventSize(setupOf(board))) }),
 		extra: values => ({ attendees: countIn(values, "attendees") }),
 		write(editions, values) {
 			if (editions.paced) return;

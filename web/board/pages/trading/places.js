@@ -29,7 +29,7 @@ async function addPlace(board, name) {
 	const existed = isIn(setupOf(board).editions);
 	await change(board, editions => {
 		if (isIn(editions)) return false;
-		editions.places.push({ id: 0, name, limit: 0, weight: 0, firstDay: "", lastDay: "", issued: 0, certified: false });
+		editions.places.push({ id: 0, name, limit: 0, weight: 0, firstDay: "", lastDay: "", issued: 0 });
 	});
 	announce(existed ? words.exists({ name }) : words.added({ name }));
 }

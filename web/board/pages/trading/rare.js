@@ -5,8 +5,8 @@ import { confirmDanger } from "../../../lib/ui/dialog.js";
 import { h } from "../../../lib/ui/draw.js";
 import common from "../../../words/board/console.js";
 import words from "../../../words/board/trading.js";
-import { actions, announce, card, more } from "../../parts.js";
-import { attendeesPerRareCopy, change, eventSize, expectedAttendees, packPins, setupOf } from "./editions.js";
+import { actions, announce, callout, card, more } from "../../parts.js";
+import { attendeesPerRareCopy, change, eventSize, expectedAttendees, isOutgrown, packPins, setupOf } from "./editions.js";
 import { attendeesForm } from "./forms.js";
 import { defaultLimit } from "./limits.js";
 
@@ -40,8 +40,13 @@ export function rareCard(board) {
 	const attendees = attendeesForm(board);
 
 	function draw() {
-		const { editions } = setupOf(board);
-		if (editions.paced) return card(words.rarePins, attendees.draw(), more(words.releaseTitle, words.release.map(text => h("p", {}, text))));
+		const { editions, guests, pacedAttendees } = setupOf(board);
+		if (editions.paced) {
+			return card(words.rarePins,
+				attendees.draw(),
+				isOutgrown(setupOf(board)) && callout("warning", h("p", {}, words.outgrown({ n: pacedAttendees, guests }))),
+				more(words.releaseTitle, words.release.map(text => h("p", {}, text))));
+		}
 		const limitsCanChange = expectedAttendees(editions) > 0 && !packPins(editions).some(pin => pin.limit && pin.issued);
 		return card(words.rarePins,
 			limitsCanChange && attendees.draw(),

@@ -26,7 +26,7 @@ export function matchRarity(series, pin) {
 	pin.design = /** @type {Design} */ ({ ...design, palette: pin.design?.palette, motif: pin.design?.motif });
 }
 
-/** Adds a pin. The gateway completes its design. @param {Series} series @param {Pick<Edition, "name" | "limit" | "design">} wanted */
+/** Adds a pin. The gateway completes its design. @param {Series} series @param {Pick<Edition, "name" | "limit" | "typedLimit" | "design">} wanted */
 export function appendPin(series, wanted) {
 	const pin = /** @type {Edition} */ ({ ...wanted, id: 0, weight: standard.common.weight });
 	matchRarity(series, pin);
@@ -43,7 +43,7 @@ export const successorOf = (series, { name, design }) => series.editions.findLas
  */
 export function replaceWithRare(series, pin, limit) {
 	const successor = successorOf(series, pin);
-	if (successor) successor.limit = limit;
-	else appendPin(series, { name: pin.name, limit, design: pin.design });
+	if (successor) Object.assign(successor, { limit, typedLimit: true });
+	else appendPin(series, { name: pin.name, limit, typedLimit: true, design: pin.design });
 	pin.weight = 0;
 }

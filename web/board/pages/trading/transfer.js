@@ -59,7 +59,7 @@ function parse({ packSize, waitingPacks, packsPerDay, series, places, pictures, 
 	try {
 		return {
 			editions: {
-				on: true, paced: paced === true, packSize, waitingPacks, packsPerDay,
+				on: true, ...paced === true && { paced }, packSize, waitingPacks, packsPerDay,
 				series: series.map(one => ({ ...one, ...moved(one), editions: one.editions.map(pin => ({ ...pin, name: pin.name.trim() })) })),
 				places: places.map(place => ({ ...place, ...moved(place), name: place.name.trim() })),
 			},
@@ -115,7 +115,12 @@ function requestFor({ editions, defaultLimits }, setup) {
 	const size = Math.max(eventSize(setup), setup.guests ?? 0);
 	const series = editions.series.map(one => ({
 		...one,
-		editions: one.editions.map(pin => ({ ...pin, id: idFor(pin, one.number, current), limit: defaultLimits.has(pin.id) ? defaultLimit(size) : pin.limit })),
+		editions: one.editions.map(pin => ({
+			...pin,
+			id: idFor(pin, one.number, current),
+			limit: defaultLimits.has(pin.id) ? defaultLimit(size) : pin.limit,
+			...editions.paced && { typedLimit: !defaultLimits.has(pin.id) },
+		})),
 	}));
 	const ids = matchPlaces(editions.places, current.places);
 	const places = editions.places.map((place, i) => ({ ...place, id: ids[i] }));

@@ -132,12 +132,16 @@ func (c *Catalogue) Find(id fact.EditionID) (fact.Edition, bool) {
 // Describe returns the catalogue for the API, without the places' codes.
 func (c *Catalogue) Describe(withCounts bool) *gatewayv1.Editions {
 	b := gatewayv1.Editions_builder{On: c.Adopted != 0 && !c.Off, PackSize: c.Packs.Size, WaitingPacks: c.Packs.Waiting, PacksPerDay: c.Packs.PerDay}
-	b.Paced = c.Pacing.On()
+	if c.Pacing.On() {
+		b.Paced = new(true)
+	}
 	series := map[uint32]*gatewayv1.Series{}
 	for _, e := range c.List {
 		edition := gatewayv1.Edition_builder{
 			Id: uint32(e.ID), Name: c.Label(e.ID).GetName(), Design: profile.DesignToProto(c.Design(e.ID)), Limit: e.Limit, Weight: e.Weight,
-			Certified: e.Limit != 0 && e.Appearance.Recorded(),
+		}
+		if e.Limit != 0 && e.Appearance.Recorded() {
+			edition.Certified = new(true)
 		}
 		if withCounts {
 			edition.Issued = c.Issued[uint32(e.ID)]

@@ -208,7 +208,7 @@ func (d *draft) add(form *gatewayv1.Edition, e fact.Edition) *vaultv1.EditionLab
 	d.reserve(0, id)
 	e.ID, e.Limit = fact.EditionID(id), form.GetLimit()
 	label := vaultv1.EditionLabel_builder{Design: profile.DesignToProto(d.design(form, e)), Name: d.name(form.GetId(), form.GetName())}
-	e.Limit, label.TypedLimit = d.limit(e)
+	e.Limit, label.TypedLimit = d.limit(form, e)
 	d.rules.List = append(d.rules.List, e)
 	d.labels.Editions[id] = label.Build()
 	return d.labels.Editions[id]

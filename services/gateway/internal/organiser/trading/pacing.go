@@ -83,13 +83,15 @@ func (d *draft) newDefaultLimit(form *gatewayv1.Editions) uint32 {
 }
 
 // limit returns the limit to adopt for an edition from the form, and whether the organiser typed it.
-func (d *draft) limit(e fact.Edition) (limit uint32, typed bool) {
+func (d *draft) limit(form *gatewayv1.Edition, e fact.Edition) (limit uint32, typed bool) {
 	if !d.rules.Pacing.On() || e.Series == 0 || e.Limit == 0 {
 		return e.Limit, false
 	}
 	standard := rules.DefaultLimit(d.rules.Pacing.Attendees)
 	was, _ := d.inForce.Find(e.ID)
 	switch untouched := d.inForce.HasDefaultLimit(was) && e.Limit == d.shownLimit; {
+	case form.GetTypedLimit():
+		return e.Limit, true
 	case untouched && d.fixed:
 		return was.Limit, false
 	case untouched:

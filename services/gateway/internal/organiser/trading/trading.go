@@ -38,6 +38,7 @@ func (h *Handler) GetTrading(ctx context.Context, req *gatewayv1.GetTradingReque
 	b := gatewayv1.TradingSetup_builder{
 		Version: versionOf(latest).String(), Adopted: c.Adopted != 0, Attendees: ev.Expected, Guests: ev.Guests,
 		LimitsFixed: latest.LimitsFixed(), OpenJoining: poster.On && !poster.Closed, Finished: ev.Finished, Saved: latest.Labels.HasRules(),
+		PacedAttendees: latest.Pacing.Attendees,
 	}
 	for _, e := range latest.List {
 		if e.Series != 0 {
