@@ -146,7 +146,7 @@ func TestBoardSeries(t *testing.T) {
 	o.servesBrand(`Object.keys(b.editions).length === 7`) // the withdrawn pin keeps its picture
 
 	t.Log("A typed limit counts as typed, even if it equals the default")
-	o.click(usable("button", `e.ariaLabel?.startsWith("Tram, pin")`))
+	o.click(usable("button", `e.ariaLabel?.startsWith("Tram, ")`))
 	o.enters("Number of copies", "4")
 	o.clicks("Save")
 	harness.Await(t, "the last default limit to become typed", func() bool {
