@@ -192,5 +192,7 @@ func WithChromium(options ...chromedp.ExecAllocatorOption) chromedp.ContextOptio
 			options = append(options, chromedp.Flag("disable-gpu", true), chromedp.Flag("in-process-gpu", true), chromedp.Flag("enable-features", "NetworkServiceInProcess2"))
 		}
 	}
+	// Chromium sets these while its other threads read the environment. Adding a variable moves the environment, which can crash them.
+	options = append(options, chromedp.Env("FC_FONTATIONS=1", "VK_ICD_FILENAMES="+os.DevNull))
 	return chromedp.WithAllocatorOptions(append(options, chromedp.Flag("disable-features", features))...)
 }
