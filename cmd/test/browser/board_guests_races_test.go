@@ -91,6 +91,7 @@ func TestBoardGuestsRaces(t *testing.T) {
 	o.clicks("Import")
 	held.Await()
 	o.opens("Guests")
+	o.until(usable(".guest-sheet", "true")) // the import already had the current tab
 	held.Release()
 	o.sees("nobody is invited twice")
 }

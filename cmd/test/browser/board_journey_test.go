@@ -216,7 +216,7 @@ func TestBoardJourney(t *testing.T) {
 	olga.press("Tell attendees to save their contacts")
 	olga.until(labelled("Message to all") + `.value.startsWith("Save your contacts by")`)
 	olga.clicks("Announce now")
-	olga.press("Mail it")
+	olga.click(usable("#announcements a", `e.ariaLabel?.startsWith("Mail it: Save your contacts")`)) // her list may still show the lunch
 	olga.clicks("Mail the announcement")
 	olga.clicks("Send now")
 	olga.reads("Nobody is waiting for this announcement", "4 of 4 sent")
