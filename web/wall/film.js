@@ -76,7 +76,7 @@ const change = message({
 	2: ["anew", yes, false],
 	3: ["people", message({
 		1: ["number", number, 0], 2: ["name", text, ""], 3: ["organisation", text, ""], 4: ["medal", text, ""], 5: ["background", text, ""],
-		6: ["friends", number, 0], 7: ["design", design], 8: ["team", text, ""],
+		6: ["friends", number, 0], 7: ["design", design], 8: ["team", text, ""], 9: ["wornEdition", number, 0], 10: ["wornDesign", design],
 	}), []],
 	4: ["gone", numbers, []],
 	5: ["friendships", friendship, []],
