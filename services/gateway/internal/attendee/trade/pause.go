@@ -57,9 +57,6 @@ func (p pauses) observe(f fact.Fact) {
 	case fact.CopiesTraded:
 		p.update(direction{f.From, f.To}, (*streak).reset)
 	case fact.OfferEnded:
-		if f.Ending == fact.OfferCopyMoved { // the sender has traded with someone else
-			return
-		}
 		p.update(direction{f.From, f.To}, func(s *streak) {
 			if p.now() > s.endedAt.Add(forgetAfter) {
 				s.reset()
