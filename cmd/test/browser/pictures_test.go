@@ -117,6 +117,8 @@ func TestReadmePictures(t *testing.T) {
 	v.sees("This certificate is valid")
 	v.picture("check")
 	if *pictures != "" {
+		v.phone("light") // the verdict moves with the size
+		v.until(`(document.querySelector("#verdict").scrollIntoView(), true)`)
 		keep(ctx, t, "check", 300, v.phone("light"))
 		keep(ctx, t, "wall", 1000, wallOf(ctx, t, at))
 	}
