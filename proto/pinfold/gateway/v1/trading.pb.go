@@ -33,9 +33,7 @@ type Editions struct {
 	xxx_hidden_PacksPerDay  uint32                 `protobuf:"varint,4,opt,name=packs_per_day,json=packsPerDay,proto3"`
 	xxx_hidden_Series       *[]*Series             `protobuf:"bytes,5,rep,name=series,proto3"`
 	xxx_hidden_Places       *[]*Edition            `protobuf:"bytes,6,rep,name=places,proto3"`
-	xxx_hidden_Paced        bool                   `protobuf:"varint,7,opt,name=paced,proto3,oneof"`
-	XXX_raceDetectHookData  protoimpl.RaceDetectHookData
-	XXX_presence            [1]uint32
+	xxx_hidden_IfPaced      isEditions_IfPaced     `protobuf_oneof:"if_paced"`
 	unknownFields           protoimpl.UnknownFields
 	sizeCache               protoimpl.SizeCache
 }
@@ -113,7 +111,9 @@ func (x *Editions) GetPlaces() []*Edition {
 
 func (x *Editions) GetPaced() bool {
 	if x != nil {
-		return x.xxx_hidden_Paced
+		if x, ok := x.xxx_hidden_IfPaced.(*editions_Paced); ok {
+			return x.Paced
+		}
 	}
 	return false
 }
@@ -143,20 +143,47 @@ func (x *Editions) SetPlaces(v []*Edition) {
 }
 
 func (x *Editions) SetPaced(v bool) {
-	x.xxx_hidden_Paced = v
-	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 6, 7)
+	x.xxx_hidden_IfPaced = &editions_Paced{v}
+}
+
+func (x *Editions) HasIfPaced() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_IfPaced != nil
 }
 
 func (x *Editions) HasPaced() bool {
 	if x == nil {
 		return false
 	}
-	return protoimpl.X.Present(&(x.XXX_presence[0]), 6)
+	_, ok := x.xxx_hidden_IfPaced.(*editions_Paced)
+	return ok
+}
+
+func (x *Editions) ClearIfPaced() {
+	x.xxx_hidden_IfPaced = nil
 }
 
 func (x *Editions) ClearPaced() {
-	protoimpl.X.ClearPresent(&(x.XXX_presence[0]), 6)
-	x.xxx_hidden_Paced = false
+	if _, ok := x.xxx_hidden_IfPaced.(*editions_Paced); ok {
+		x.xxx_hidden_IfPaced = nil
+	}
+}
+
+const Editions_IfPaced_not_set_case case_Editions_IfPaced = 0
+const Editions_Paced_case case_Editions_IfPaced = 7
+
+func (x *Editions) WhichIfPaced() case_Editions_IfPaced {
+	if x == nil {
+		return Editions_IfPaced_not_set_case
+	}
+	switch x.xxx_hidden_IfPaced.(type) {
+	case *editions_Paced:
+		return Editions_Paced_case
+	default:
+		return Editions_IfPaced_not_set_case
+	}
 }
 
 type Editions_builder struct {
@@ -174,9 +201,11 @@ type Editions_builder struct {
 	Series []*Series
 	// The place pins, which come from signs.
 	Places []*Edition
+	// Fields of oneof xxx_hidden_IfPaced:
 	// Whether the limited pins in packs are released day by day, instead of being drawn by weight. `SaveTrading` ignores
 	// this field. It is absent unless true, because clients send it back, and older gateways reject it.
 	Paced *bool
+	// -- end of xxx_hidden_IfPaced
 }
 
 func (b0 Editions_builder) Build() *Editions {
@@ -190,11 +219,32 @@ func (b0 Editions_builder) Build() *Editions {
 	x.xxx_hidden_Series = &b.Series
 	x.xxx_hidden_Places = &b.Places
 	if b.Paced != nil {
-		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 6, 7)
-		x.xxx_hidden_Paced = *b.Paced
+		x.xxx_hidden_IfPaced = &editions_Paced{*b.Paced}
 	}
 	return m0
 }
+
+type case_Editions_IfPaced protoreflect.FieldNumber
+
+func (x case_Editions_IfPaced) String() string {
+	md := file_pinfold_gateway_v1_trading_proto_msgTypes[0].Descriptor()
+	if x == 0 {
+		return "not set"
+	}
+	return protoimpl.X.MessageFieldStringOf(md, protoreflect.FieldNumber(x))
+}
+
+type isEditions_IfPaced interface {
+	isEditions_IfPaced()
+}
+
+type editions_Paced struct {
+	// Whether the limited pins in packs are released day by day, instead of being drawn by weight. `SaveTrading` ignores
+	// this field. It is absent unless true, because clients send it back, and older gateways reject it.
+	Paced bool `protobuf:"varint,7,opt,name=paced,proto3,oneof"`
+}
+
+func (*editions_Paced) isEditions_IfPaced() {}
 
 // Series is a set of editions that are in packs on the same days.
 type Series struct {
@@ -319,21 +369,19 @@ func (b0 Series_builder) Build() *Series {
 
 // Edition is one design of trading pin.
 type Edition struct {
-	state                  protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Id          uint32                 `protobuf:"varint,1,opt,name=id,proto3"`
-	xxx_hidden_Name        string                 `protobuf:"bytes,2,opt,name=name,proto3"`
-	xxx_hidden_Design      *v1.Design             `protobuf:"bytes,3,opt,name=design,proto3"`
-	xxx_hidden_Limit       uint32                 `protobuf:"varint,4,opt,name=limit,proto3"`
-	xxx_hidden_Weight      uint32                 `protobuf:"varint,5,opt,name=weight,proto3"`
-	xxx_hidden_FirstDay    string                 `protobuf:"bytes,6,opt,name=first_day,json=firstDay,proto3"`
-	xxx_hidden_LastDay     string                 `protobuf:"bytes,7,opt,name=last_day,json=lastDay,proto3"`
-	xxx_hidden_Issued      uint32                 `protobuf:"varint,8,opt,name=issued,proto3"`
-	xxx_hidden_Certified   bool                   `protobuf:"varint,9,opt,name=certified,proto3,oneof"`
-	xxx_hidden_TypedLimit  bool                   `protobuf:"varint,10,opt,name=typed_limit,json=typedLimit,proto3,oneof"`
-	XXX_raceDetectHookData protoimpl.RaceDetectHookData
-	XXX_presence           [1]uint32
-	unknownFields          protoimpl.UnknownFields
-	sizeCache              protoimpl.SizeCache
+	state                   protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Id           uint32                 `protobuf:"varint,1,opt,name=id,proto3"`
+	xxx_hidden_Name         string                 `protobuf:"bytes,2,opt,name=name,proto3"`
+	xxx_hidden_Design       *v1.Design             `protobuf:"bytes,3,opt,name=design,proto3"`
+	xxx_hidden_Limit        uint32                 `protobuf:"varint,4,opt,name=limit,proto3"`
+	xxx_hidden_Weight       uint32                 `protobuf:"varint,5,opt,name=weight,proto3"`
+	xxx_hidden_FirstDay     string                 `protobuf:"bytes,6,opt,name=first_day,json=firstDay,proto3"`
+	xxx_hidden_LastDay      string                 `protobuf:"bytes,7,opt,name=last_day,json=lastDay,proto3"`
+	xxx_hidden_Issued       uint32                 `protobuf:"varint,8,opt,name=issued,proto3"`
+	xxx_hidden_IfCertified  isEdition_IfCertified  `protobuf_oneof:"if_certified"`
+	xxx_hidden_IfTypedLimit isEdition_IfTypedLimit `protobuf_oneof:"if_typed_limit"`
+	unknownFields           protoimpl.UnknownFields
+	sizeCache               protoimpl.SizeCache
 }
 
 func (x *Edition) Reset() {
@@ -419,14 +467,18 @@ func (x *Edition) GetIssued() uint32 {
 
 func (x *Edition) GetCertified() bool {
 	if x != nil {
-		return x.xxx_hidden_Certified
+		if x, ok := x.xxx_hidden_IfCertified.(*edition_Certified); ok {
+			return x.Certified
+		}
 	}
 	return false
 }
 
 func (x *Edition) GetTypedLimit() bool {
 	if x != nil {
-		return x.xxx_hidden_TypedLimit
+		if x, ok := x.xxx_hidden_IfTypedLimit.(*edition_TypedLimit); ok {
+			return x.TypedLimit
+		}
 	}
 	return false
 }
@@ -464,13 +516,11 @@ func (x *Edition) SetIssued(v uint32) {
 }
 
 func (x *Edition) SetCertified(v bool) {
-	x.xxx_hidden_Certified = v
-	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 8, 10)
+	x.xxx_hidden_IfCertified = &edition_Certified{v}
 }
 
 func (x *Edition) SetTypedLimit(v bool) {
-	x.xxx_hidden_TypedLimit = v
-	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 9, 10)
+	x.xxx_hidden_IfTypedLimit = &edition_TypedLimit{v}
 }
 
 func (x *Edition) HasDesign() bool {
@@ -480,32 +530,88 @@ func (x *Edition) HasDesign() bool {
 	return x.xxx_hidden_Design != nil
 }
 
+func (x *Edition) HasIfCertified() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_IfCertified != nil
+}
+
 func (x *Edition) HasCertified() bool {
 	if x == nil {
 		return false
 	}
-	return protoimpl.X.Present(&(x.XXX_presence[0]), 8)
+	_, ok := x.xxx_hidden_IfCertified.(*edition_Certified)
+	return ok
+}
+
+func (x *Edition) HasIfTypedLimit() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_IfTypedLimit != nil
 }
 
 func (x *Edition) HasTypedLimit() bool {
 	if x == nil {
 		return false
 	}
-	return protoimpl.X.Present(&(x.XXX_presence[0]), 9)
+	_, ok := x.xxx_hidden_IfTypedLimit.(*edition_TypedLimit)
+	return ok
 }
 
 func (x *Edition) ClearDesign() {
 	x.xxx_hidden_Design = nil
 }
 
+func (x *Edition) ClearIfCertified() {
+	x.xxx_hidden_IfCertified = nil
+}
+
 func (x *Edition) ClearCertified() {
-	protoimpl.X.ClearPresent(&(x.XXX_presence[0]), 8)
-	x.xxx_hidden_Certified = false
+	if _, ok := x.xxx_hidden_IfCertified.(*edition_Certified); ok {
+		x.xxx_hidden_IfCertified = nil
+	}
+}
+
+func (x *Edition) ClearIfTypedLimit() {
+	x.xxx_hidden_IfTypedLimit = nil
 }
 
 func (x *Edition) ClearTypedLimit() {
-	protoimpl.X.ClearPresent(&(x.XXX_presence[0]), 9)
-	x.xxx_hidden_TypedLimit = false
+	if _, ok := x.xxx_hidden_IfTypedLimit.(*edition_TypedLimit); ok {
+		x.xxx_hidden_IfTypedLimit = nil
+	}
+}
+
+const Edition_IfCertified_not_set_case case_Edition_IfCertified = 0
+const Edition_Certified_case case_Edition_IfCertified = 9
+
+func (x *Edition) WhichIfCertified() case_Edition_IfCertified {
+	if x == nil {
+		return Edition_IfCertified_not_set_case
+	}
+	switch x.xxx_hidden_IfCertified.(type) {
+	case *edition_Certified:
+		return Edition_Certified_case
+	default:
+		return Edition_IfCertified_not_set_case
+	}
+}
+
+const Edition_IfTypedLimit_not_set_case case_Edition_IfTypedLimit = 0
+const Edition_TypedLimit_case case_Edition_IfTypedLimit = 10
+
+func (x *Edition) WhichIfTypedLimit() case_Edition_IfTypedLimit {
+	if x == nil {
+		return Edition_IfTypedLimit_not_set_case
+	}
+	switch x.xxx_hidden_IfTypedLimit.(type) {
+	case *edition_TypedLimit:
+		return Edition_TypedLimit_case
+	default:
+		return Edition_IfTypedLimit_not_set_case
+	}
 }
 
 type Edition_builder struct {
@@ -528,11 +634,15 @@ type Edition_builder struct {
 	LastDay string
 	// The number of copies that exist or have existed. The update stream leaves it out.
 	Issued uint32
+	// Fields of oneof xxx_hidden_IfCertified:
 	// Whether the log records this limited edition's appearance, so that its owners can get certificates. It is absent
 	// unless true.
 	Certified *bool
+	// -- end of xxx_hidden_IfCertified
+	// Fields of oneof xxx_hidden_IfTypedLimit:
 	// Only for `SaveTrading` under pacing: `limit` must not follow the event's size, even if it equals the default.
 	TypedLimit *bool
+	// -- end of xxx_hidden_IfTypedLimit
 }
 
 func (b0 Edition_builder) Build() *Edition {
@@ -548,15 +658,56 @@ func (b0 Edition_builder) Build() *Edition {
 	x.xxx_hidden_LastDay = b.LastDay
 	x.xxx_hidden_Issued = b.Issued
 	if b.Certified != nil {
-		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 8, 10)
-		x.xxx_hidden_Certified = *b.Certified
+		x.xxx_hidden_IfCertified = &edition_Certified{*b.Certified}
 	}
 	if b.TypedLimit != nil {
-		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 9, 10)
-		x.xxx_hidden_TypedLimit = *b.TypedLimit
+		x.xxx_hidden_IfTypedLimit = &edition_TypedLimit{*b.TypedLimit}
 	}
 	return m0
 }
+
+type case_Edition_IfCertified protoreflect.FieldNumber
+
+func (x case_Edition_IfCertified) String() string {
+	md := file_pinfold_gateway_v1_trading_proto_msgTypes[2].Descriptor()
+	if x == 0 {
+		return "not set"
+	}
+	return protoimpl.X.MessageFieldStringOf(md, protoreflect.FieldNumber(x))
+}
+
+type case_Edition_IfTypedLimit protoreflect.FieldNumber
+
+func (x case_Edition_IfTypedLimit) String() string {
+	md := file_pinfold_gateway_v1_trading_proto_msgTypes[2].Descriptor()
+	if x == 0 {
+		return "not set"
+	}
+	return protoimpl.X.MessageFieldStringOf(md, protoreflect.FieldNumber(x))
+}
+
+type isEdition_IfCertified interface {
+	isEdition_IfCertified()
+}
+
+type edition_Certified struct {
+	// Whether the log records this limited edition's appearance, so that its owners can get certificates. It is absent
+	// unless true.
+	Certified bool `protobuf:"varint,9,opt,name=certified,proto3,oneof"`
+}
+
+func (*edition_Certified) isEdition_IfCertified() {}
+
+type isEdition_IfTypedLimit interface {
+	isEdition_IfTypedLimit()
+}
+
+type edition_TypedLimit struct {
+	// Only for `SaveTrading` under pacing: `limit` must not follow the event's size, even if it equals the default.
+	TypedLimit bool `protobuf:"varint,10,opt,name=typed_limit,json=typedLimit,proto3,oneof"`
+}
+
+func (*edition_TypedLimit) isEdition_IfTypedLimit() {}
 
 type ListEditionsRequest struct {
 	state         protoimpl.MessageState `protogen:"opaque.v1"`
@@ -1299,22 +1450,23 @@ var File_pinfold_gateway_v1_trading_proto protoreflect.FileDescriptor
 
 const file_pinfold_gateway_v1_trading_proto_rawDesc = "" +
 	"\n" +
-	" pinfold/gateway/v1/trading.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a\x1cpinfold/card/v1/design.proto\x1a\x1cpinfold/log/v1/trading.proto\x1a\"pinfold/rewards/v1/ownership.proto\"\x8e\x02\n" +
+	" pinfold/gateway/v1/trading.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a\x1cpinfold/card/v1/design.proto\x1a\x1cpinfold/log/v1/trading.proto\x1a\"pinfold/rewards/v1/ownership.proto\"\x8d\x02\n" +
 	"\bEditions\x12\x0e\n" +
 	"\x02on\x18\x01 \x01(\bR\x02on\x12\x1b\n" +
 	"\tpack_size\x18\x02 \x01(\rR\bpackSize\x12#\n" +
 	"\rwaiting_packs\x18\x03 \x01(\rR\fwaitingPacks\x12\"\n" +
 	"\rpacks_per_day\x18\x04 \x01(\rR\vpacksPerDay\x122\n" +
 	"\x06series\x18\x05 \x03(\v2\x1a.pinfold.gateway.v1.SeriesR\x06series\x123\n" +
-	"\x06places\x18\x06 \x03(\v2\x1b.pinfold.gateway.v1.EditionR\x06places\x12\x19\n" +
-	"\x05paced\x18\a \x01(\bH\x00R\x05paced\x88\x01\x01B\b\n" +
-	"\x06_paced\"\xa5\x01\n" +
+	"\x06places\x18\x06 \x03(\v2\x1b.pinfold.gateway.v1.EditionR\x06places\x12\x16\n" +
+	"\x05paced\x18\a \x01(\bH\x00R\x05pacedB\n" +
+	"\n" +
+	"\bif_paced\"\xa5\x01\n" +
 	"\x06Series\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x1b\n" +
 	"\tfirst_day\x18\x03 \x01(\tR\bfirstDay\x12\x19\n" +
 	"\blast_day\x18\x04 \x01(\tR\alastDay\x127\n" +
-	"\beditions\x18\x05 \x03(\v2\x1b.pinfold.gateway.v1.EditionR\beditions\"\xc3\x02\n" +
+	"\beditions\x18\x05 \x03(\v2\x1b.pinfold.gateway.v1.EditionR\beditions\"\xc1\x02\n" +
 	"\aEdition\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\rR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12/\n" +
@@ -1323,14 +1475,13 @@ const file_pinfold_gateway_v1_trading_proto_rawDesc = "" +
 	"\x06weight\x18\x05 \x01(\rR\x06weight\x12\x1b\n" +
 	"\tfirst_day\x18\x06 \x01(\tR\bfirstDay\x12\x19\n" +
 	"\blast_day\x18\a \x01(\tR\alastDay\x12\x16\n" +
-	"\x06issued\x18\b \x01(\rR\x06issued\x12!\n" +
-	"\tcertified\x18\t \x01(\bH\x00R\tcertified\x88\x01\x01\x12$\n" +
+	"\x06issued\x18\b \x01(\rR\x06issued\x12\x1e\n" +
+	"\tcertified\x18\t \x01(\bH\x00R\tcertified\x12!\n" +
 	"\vtyped_limit\x18\n" +
 	" \x01(\bH\x01R\n" +
-	"typedLimit\x88\x01\x01B\f\n" +
-	"\n" +
-	"_certifiedB\x0e\n" +
-	"\f_typed_limit\"\x15\n" +
+	"typedLimitB\x0e\n" +
+	"\fif_certifiedB\x10\n" +
+	"\x0eif_typed_limit\"\x15\n" +
 	"\x13ListEditionsRequest\"-\n" +
 	"\x12GetHoldingsRequest\x12\x17\n" +
 	"\amin_seq\x18\x01 \x01(\x04R\x06minSeq\"D\n" +
@@ -1438,8 +1589,13 @@ func file_pinfold_gateway_v1_trading_proto_init() {
 	if File_pinfold_gateway_v1_trading_proto != nil {
 		return
 	}
-	file_pinfold_gateway_v1_trading_proto_msgTypes[0].OneofWrappers = []any{}
-	file_pinfold_gateway_v1_trading_proto_msgTypes[2].OneofWrappers = []any{}
+	file_pinfold_gateway_v1_trading_proto_msgTypes[0].OneofWrappers = []any{
+		(*editions_Paced)(nil),
+	}
+	file_pinfold_gateway_v1_trading_proto_msgTypes[2].OneofWrappers = []any{
+		(*edition_Certified)(nil),
+		(*edition_TypedLimit)(nil),
+	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
