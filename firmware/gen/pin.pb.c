@@ -6,7 +6,7 @@
 #error Regenerate this file with the current version of nanopb generator.
 #endif
 
-PB_BIND(pinfold_pin_v1_ToPin, pinfold_pin_v1_ToPin, AUTO)
+PB_BIND(pinfold_pin_v1_ToPin, pinfold_pin_v1_ToPin, 2)
 
 
 PB_BIND(pinfold_pin_v1_FromPin, pinfold_pin_v1_FromPin, AUTO)
@@ -31,6 +31,12 @@ PB_BIND(pinfold_pin_v1_Prove, pinfold_pin_v1_Prove, AUTO)
 
 
 PB_BIND(pinfold_pin_v1_SetFace, pinfold_pin_v1_SetFace, AUTO)
+
+
+PB_BIND(pinfold_pin_v1_PutPicture, pinfold_pin_v1_PutPicture, 2)
+
+
+PB_BIND(pinfold_pin_v1_PictureProgress, pinfold_pin_v1_PictureProgress, AUTO)
 
 
 PB_BIND(pinfold_pin_v1_Retire, pinfold_pin_v1_Retire, AUTO)

@@ -123,7 +123,41 @@ typedef struct _pinfold_pin_v1_SetFace {
     /* The number of friends needed for each background, which is also the number of segments in the progress ring on the
  pin's display. The default is 5. */
     uint32_t friends_per_background;
+    /* Whether this phone keeps the pin's picture up to date with `PutPicture`. If this field is false, the pin deletes
+ its picture, which could otherwise show a pin that the wearer no longer has. */
+    bool keep_picture;
+    /* Whether the wearer has a pack to open. The pin shows a mark until the next `SetFace` or restart. */
+    bool pack_waiting;
+    /* Whether the wearer has an offer to answer. The pin shows a mark until the next `SetFace` or restart. */
+    bool offer_waiting;
 } pinfold_pin_v1_SetFace;
+
+typedef PB_BYTES_ARRAY_T(448) pinfold_pin_v1_PutPicture_data_t;
+/* PutPicture transfers part of a picture (docs/reference/formats/picture.md). Start with a request without `data`, and
+ then follow each `PictureProgress`. The pin shows its previous picture until it has verified the new one.
+
+ A request for another picture abandons the transfer in progress. If the complete picture is malformed or does not
+ match its id, the pin discards it and responds with `FAULT_MALFORMED`. */
+typedef struct _pinfold_pin_v1_PutPicture {
+    /* The first 8 bytes of the picture's SHA-256. */
+    pb_byte_t id[8];
+    /* The size of the whole picture, from 1 to 48,000 bytes. */
+    uint32_t size;
+    /* The position of `data` in the picture. The pin ignores `data` if it needs another position or is busy. */
+    uint32_t offset;
+    /* At most 448 bytes. The length must be a multiple of 4, except at the end of the picture. */
+    pinfold_pin_v1_PutPicture_data_t data;
+} pinfold_pin_v1_PutPicture;
+
+/* PictureProgress tells the phone how to continue a transfer. */
+typedef struct _pinfold_pin_v1_PictureProgress {
+    /* Whether this is now the pin's picture, and survives a power cut. */
+    bool stored;
+    /* The position of the next byte that the pin needs. It equals the picture's size if the pin has every byte. */
+    uint32_t offset;
+    /* If this is not 0, the pin is busy. Wait this many milliseconds, and then send a request without `data`. */
+    uint32_t wait_ms;
+} pinfold_pin_v1_PictureProgress;
 
 /* Retire tells the pin that it was retired or that its wearer was erased, so the gateway accepts no more of its
  statements.
@@ -175,6 +209,8 @@ typedef struct _pinfold_pin_v1_ToPin {
         pinfold_pin_v1_MayDrop may_drop;
         /* The pin responds with `Info`. */
         pinfold_pin_v1_Retire retire;
+        /* The pin responds with `PictureProgress`. */
+        pinfold_pin_v1_PutPicture put_picture;
     } message;
 } pinfold_pin_v1_ToPin;
 
@@ -205,6 +241,8 @@ typedef struct _pinfold_pin_v1_Info {
     uint32_t bad_frames;
     /* The number of stored records that `MayDrop` has marked since boot. */
     uint32_t may_drop;
+    /* The newest picture format that the pin can display, or 0 if it does not support `PutPicture`. */
+    uint32_t picture_format;
 } pinfold_pin_v1_Info;
 
 typedef PB_BYTES_ARRAY_T(88) pinfold_pin_v1_Statement_statement_t;
@@ -281,6 +319,8 @@ typedef struct _pinfold_pin_v1_FromPin {
         pinfold_pin_v1_BackgroundChosen background_chosen;
         /* The request failed. */
         pinfold_pin_v1_Error error;
+        /* The response to `PutPicture`. */
+        pinfold_pin_v1_PictureProgress picture_progress;
     } message;
 } pinfold_pin_v1_FromPin;
 
@@ -318,6 +358,8 @@ extern "C" {
 
 
 
+
+
 #define pinfold_pin_v1_Error_fault_ENUMTYPE pinfold_pin_v1_Fault
 
 
@@ -330,11 +372,13 @@ extern "C" {
 #define pinfold_pin_v1_Acknowledge_init_default  {0, {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0}}
 #define pinfold_pin_v1_MayDrop_init_default      {0, {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0}}
 #define pinfold_pin_v1_Prove_init_default        {{0}}
-#define pinfold_pin_v1_SetFace_init_default      {0, _pinfold_pin_v1_Medal_MIN, "", 0, "", 0, _pinfold_pin_v1_Medal_MIN, 0, 0, 0, 0, "", "", 0}
+#define pinfold_pin_v1_SetFace_init_default      {0, _pinfold_pin_v1_Medal_MIN, "", 0, "", 0, _pinfold_pin_v1_Medal_MIN, 0, 0, 0, 0, "", "", 0, 0, 0, 0}
+#define pinfold_pin_v1_PutPicture_init_default   {{0}, 0, 0, {0, {0}}}
+#define pinfold_pin_v1_PictureProgress_init_default {0, 0, 0}
 #define pinfold_pin_v1_Retire_init_default       {0}
 #define pinfold_pin_v1_ChooseBackground_init_default {""}
 #define pinfold_pin_v1_Wipe_init_default         {0}
-#define pinfold_pin_v1_Info_init_default         {{0}, {0}, 0, 0, 0, 0, "", 0, 0, 0, 0, 0}
+#define pinfold_pin_v1_Info_init_default         {{0}, {0}, 0, 0, 0, 0, "", 0, 0, 0, 0, 0, 0}
 #define pinfold_pin_v1_Statement_init_default    {0, {0, {0}}, {0}, 0}
 #define pinfold_pin_v1_Proof_init_default        {{0}, {0}}
 #define pinfold_pin_v1_PressButton_init_default  {""}
@@ -349,11 +393,13 @@ extern "C" {
 #define pinfold_pin_v1_Acknowledge_init_zero     {0, {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0}}
 #define pinfold_pin_v1_MayDrop_init_zero         {0, {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0}}
 #define pinfold_pin_v1_Prove_init_zero           {{0}}
-#define pinfold_pin_v1_SetFace_init_zero         {0, _pinfold_pin_v1_Medal_MIN, "", 0, "", 0, _pinfold_pin_v1_Medal_MIN, 0, 0, 0, 0, "", "", 0}
+#define pinfold_pin_v1_SetFace_init_zero         {0, _pinfold_pin_v1_Medal_MIN, "", 0, "", 0, _pinfold_pin_v1_Medal_MIN, 0, 0, 0, 0, "", "", 0, 0, 0, 0}
+#define pinfold_pin_v1_PutPicture_init_zero      {{0}, 0, 0, {0, {0}}}
+#define pinfold_pin_v1_PictureProgress_init_zero {0, 0, 0}
 #define pinfold_pin_v1_Retire_init_zero          {0}
 #define pinfold_pin_v1_ChooseBackground_init_zero {""}
 #define pinfold_pin_v1_Wipe_init_zero            {0}
-#define pinfold_pin_v1_Info_init_zero            {{0}, {0}, 0, 0, 0, 0, "", 0, 0, 0, 0, 0}
+#define pinfold_pin_v1_Info_init_zero            {{0}, {0}, 0, 0, 0, 0, "", 0, 0, 0, 0, 0, 0}
 #define pinfold_pin_v1_Statement_init_zero       {0, {0, {0}}, {0}, 0}
 #define pinfold_pin_v1_Proof_init_zero           {{0}, {0}}
 #define pinfold_pin_v1_PressButton_init_zero     {""}
@@ -385,6 +431,16 @@ extern "C" {
 #define pinfold_pin_v1_SetFace_background_name_tag 12
 #define pinfold_pin_v1_SetFace_next_background_name_tag 13
 #define pinfold_pin_v1_SetFace_friends_per_background_tag 14
+#define pinfold_pin_v1_SetFace_keep_picture_tag  15
+#define pinfold_pin_v1_SetFace_pack_waiting_tag  16
+#define pinfold_pin_v1_SetFace_offer_waiting_tag 17
+#define pinfold_pin_v1_PutPicture_id_tag         1
+#define pinfold_pin_v1_PutPicture_size_tag       2
+#define pinfold_pin_v1_PutPicture_offset_tag     3
+#define pinfold_pin_v1_PutPicture_data_tag       4
+#define pinfold_pin_v1_PictureProgress_stored_tag 1
+#define pinfold_pin_v1_PictureProgress_offset_tag 2
+#define pinfold_pin_v1_PictureProgress_wait_ms_tag 3
 #define pinfold_pin_v1_ChooseBackground_background_tag 1
 #define pinfold_pin_v1_ToPin_request_tag         1
 #define pinfold_pin_v1_ToPin_hello_tag           2
@@ -397,6 +453,7 @@ extern "C" {
 #define pinfold_pin_v1_ToPin_wipe_tag            9
 #define pinfold_pin_v1_ToPin_may_drop_tag        10
 #define pinfold_pin_v1_ToPin_retire_tag          11
+#define pinfold_pin_v1_ToPin_put_picture_tag     12
 #define pinfold_pin_v1_Info_pin_tag              1
 #define pinfold_pin_v1_Info_public_key_tag       2
 #define pinfold_pin_v1_Info_clock_set_tag        3
@@ -409,6 +466,7 @@ extern "C" {
 #define pinfold_pin_v1_Info_steps_tag            10
 #define pinfold_pin_v1_Info_bad_frames_tag       11
 #define pinfold_pin_v1_Info_may_drop_tag         12
+#define pinfold_pin_v1_Info_picture_format_tag   13
 #define pinfold_pin_v1_Statement_record_tag      1
 #define pinfold_pin_v1_Statement_statement_tag   2
 #define pinfold_pin_v1_Statement_signature_tag   3
@@ -426,6 +484,7 @@ extern "C" {
 #define pinfold_pin_v1_FromPin_empty_tag         6
 #define pinfold_pin_v1_FromPin_background_chosen_tag 7
 #define pinfold_pin_v1_FromPin_error_tag         8
+#define pinfold_pin_v1_FromPin_picture_progress_tag 9
 
 /* Struct field encoding specification for nanopb */
 #define pinfold_pin_v1_ToPin_FIELDLIST(X, a) \
@@ -439,7 +498,8 @@ X(a, STATIC,   ONEOF,    MESSAGE,  (message,set_face,message.set_face),   7) \
 X(a, STATIC,   ONEOF,    MESSAGE,  (message,choose_background,message.choose_background),   8) \
 X(a, STATIC,   ONEOF,    MESSAGE,  (message,wipe,message.wipe),   9) \
 X(a, STATIC,   ONEOF,    MESSAGE,  (message,may_drop,message.may_drop),  10) \
-X(a, STATIC,   ONEOF,    MESSAGE,  (message,retire,message.retire),  11)
+X(a, STATIC,   ONEOF,    MESSAGE,  (message,retire,message.retire),  11) \
+X(a, STATIC,   ONEOF,    MESSAGE,  (message,put_picture,message.put_picture),  12)
 #define pinfold_pin_v1_ToPin_CALLBACK NULL
 #define pinfold_pin_v1_ToPin_DEFAULT NULL
 #define pinfold_pin_v1_ToPin_message_hello_MSGTYPE pinfold_pin_v1_Hello
@@ -452,6 +512,7 @@ X(a, STATIC,   ONEOF,    MESSAGE,  (message,retire,message.retire),  11)
 #define pinfold_pin_v1_ToPin_message_wipe_MSGTYPE pinfold_pin_v1_Wipe
 #define pinfold_pin_v1_ToPin_message_may_drop_MSGTYPE pinfold_pin_v1_MayDrop
 #define pinfold_pin_v1_ToPin_message_retire_MSGTYPE pinfold_pin_v1_Retire
+#define pinfold_pin_v1_ToPin_message_put_picture_MSGTYPE pinfold_pin_v1_PutPicture
 
 #define pinfold_pin_v1_FromPin_FIELDLIST(X, a) \
 X(a, STATIC,   SINGULAR, UINT32,   request,           1) \
@@ -461,7 +522,8 @@ X(a, STATIC,   ONEOF,    MESSAGE,  (message,proof,message.proof),   4) \
 X(a, STATIC,   ONEOF,    MESSAGE,  (message,press_button,message.press_button),   5) \
 X(a, STATIC,   ONEOF,    MESSAGE,  (message,empty,message.empty),   6) \
 X(a, STATIC,   ONEOF,    MESSAGE,  (message,background_chosen,message.background_chosen),   7) \
-X(a, STATIC,   ONEOF,    MESSAGE,  (message,error,message.error),   8)
+X(a, STATIC,   ONEOF,    MESSAGE,  (message,error,message.error),   8) \
+X(a, STATIC,   ONEOF,    MESSAGE,  (message,picture_progress,message.picture_progress),   9)
 #define pinfold_pin_v1_FromPin_CALLBACK NULL
 #define pinfold_pin_v1_FromPin_DEFAULT NULL
 #define pinfold_pin_v1_FromPin_message_info_MSGTYPE pinfold_pin_v1_Info
@@ -471,6 +533,7 @@ X(a, STATIC,   ONEOF,    MESSAGE,  (message,error,message.error),   8)
 #define pinfold_pin_v1_FromPin_message_empty_MSGTYPE pinfold_pin_v1_Empty
 #define pinfold_pin_v1_FromPin_message_background_chosen_MSGTYPE pinfold_pin_v1_BackgroundChosen
 #define pinfold_pin_v1_FromPin_message_error_MSGTYPE pinfold_pin_v1_Error
+#define pinfold_pin_v1_FromPin_message_picture_progress_MSGTYPE pinfold_pin_v1_PictureProgress
 
 #define pinfold_pin_v1_Hello_FIELDLIST(X, a) \
 
@@ -520,9 +583,27 @@ X(a, STATIC,   SINGULAR, UINT32,   day,              10) \
 X(a, STATIC,   SINGULAR, UINT32,   step_goal,        11) \
 X(a, STATIC,   SINGULAR, STRING,   background_name,  12) \
 X(a, STATIC,   SINGULAR, STRING,   next_background_name,  13) \
-X(a, STATIC,   SINGULAR, UINT32,   friends_per_background,  14)
+X(a, STATIC,   SINGULAR, UINT32,   friends_per_background,  14) \
+X(a, STATIC,   SINGULAR, BOOL,     keep_picture,     15) \
+X(a, STATIC,   SINGULAR, BOOL,     pack_waiting,     16) \
+X(a, STATIC,   SINGULAR, BOOL,     offer_waiting,    17)
 #define pinfold_pin_v1_SetFace_CALLBACK NULL
 #define pinfold_pin_v1_SetFace_DEFAULT NULL
+
+#define pinfold_pin_v1_PutPicture_FIELDLIST(X, a) \
+X(a, STATIC,   SINGULAR, FIXED_LENGTH_BYTES, id,                1) \
+X(a, STATIC,   SINGULAR, UINT32,   size,              2) \
+X(a, STATIC,   SINGULAR, UINT32,   offset,            3) \
+X(a, STATIC,   SINGULAR, BYTES,    data,              4)
+#define pinfold_pin_v1_PutPicture_CALLBACK NULL
+#define pinfold_pin_v1_PutPicture_DEFAULT NULL
+
+#define pinfold_pin_v1_PictureProgress_FIELDLIST(X, a) \
+X(a, STATIC,   SINGULAR, BOOL,     stored,            1) \
+X(a, STATIC,   SINGULAR, UINT32,   offset,            2) \
+X(a, STATIC,   SINGULAR, UINT32,   wait_ms,           3)
+#define pinfold_pin_v1_PictureProgress_CALLBACK NULL
+#define pinfold_pin_v1_PictureProgress_DEFAULT NULL
 
 #define pinfold_pin_v1_Retire_FIELDLIST(X, a) \
 
@@ -551,7 +632,8 @@ X(a, STATIC,   SINGULAR, BOOL,     full,              8) \
 X(a, STATIC,   SINGULAR, UINT32,   counter,           9) \
 X(a, STATIC,   SINGULAR, UINT32,   steps,            10) \
 X(a, STATIC,   SINGULAR, UINT32,   bad_frames,       11) \
-X(a, STATIC,   SINGULAR, UINT32,   may_drop,         12)
+X(a, STATIC,   SINGULAR, UINT32,   may_drop,         12) \
+X(a, STATIC,   SINGULAR, UINT32,   picture_format,   13)
 #define pinfold_pin_v1_Info_CALLBACK NULL
 #define pinfold_pin_v1_Info_DEFAULT NULL
 
@@ -598,6 +680,8 @@ extern const pb_msgdesc_t pinfold_pin_v1_Acknowledge_msg;
 extern const pb_msgdesc_t pinfold_pin_v1_MayDrop_msg;
 extern const pb_msgdesc_t pinfold_pin_v1_Prove_msg;
 extern const pb_msgdesc_t pinfold_pin_v1_SetFace_msg;
+extern const pb_msgdesc_t pinfold_pin_v1_PutPicture_msg;
+extern const pb_msgdesc_t pinfold_pin_v1_PictureProgress_msg;
 extern const pb_msgdesc_t pinfold_pin_v1_Retire_msg;
 extern const pb_msgdesc_t pinfold_pin_v1_ChooseBackground_msg;
 extern const pb_msgdesc_t pinfold_pin_v1_Wipe_msg;
@@ -619,6 +703,8 @@ extern const pb_msgdesc_t pinfold_pin_v1_Error_msg;
 #define pinfold_pin_v1_MayDrop_fields &pinfold_pin_v1_MayDrop_msg
 #define pinfold_pin_v1_Prove_fields &pinfold_pin_v1_Prove_msg
 #define pinfold_pin_v1_SetFace_fields &pinfold_pin_v1_SetFace_msg
+#define pinfold_pin_v1_PutPicture_fields &pinfold_pin_v1_PutPicture_msg
+#define pinfold_pin_v1_PictureProgress_fields &pinfold_pin_v1_PictureProgress_msg
 #define pinfold_pin_v1_Retire_fields &pinfold_pin_v1_Retire_msg
 #define pinfold_pin_v1_ChooseBackground_fields &pinfold_pin_v1_ChooseBackground_msg
 #define pinfold_pin_v1_Wipe_fields &pinfold_pin_v1_Wipe_msg
@@ -639,16 +725,18 @@ extern const pb_msgdesc_t pinfold_pin_v1_Error_msg;
 #define pinfold_pin_v1_Fetch_size                12
 #define pinfold_pin_v1_FromPin_size              173
 #define pinfold_pin_v1_Hello_size                0
-#define pinfold_pin_v1_Info_size                 128
+#define pinfold_pin_v1_Info_size                 134
 #define pinfold_pin_v1_MayDrop_size              192
+#define pinfold_pin_v1_PictureProgress_size      14
 #define pinfold_pin_v1_PressButton_size          8
 #define pinfold_pin_v1_Proof_size                120
 #define pinfold_pin_v1_Prove_size                34
+#define pinfold_pin_v1_PutPicture_size           473
 #define pinfold_pin_v1_Retire_size               0
-#define pinfold_pin_v1_SetFace_size              188
+#define pinfold_pin_v1_SetFace_size              196
 #define pinfold_pin_v1_SetTime_size              29
 #define pinfold_pin_v1_Statement_size            164
-#define pinfold_pin_v1_ToPin_size                201
+#define pinfold_pin_v1_ToPin_size                482
 #define pinfold_pin_v1_Wipe_size                 0
 
 #ifdef __cplusplus
