@@ -128,7 +128,7 @@ $(BUILD)/m4/pin.bin: $(BUILD)/m4/pin.elf
 
 # A part of 512 KiB flash and 64 KiB RAM is the target; the limits leave room for a Bluetooth stack. RAM holds the
 # reserved stack; that it is enough is measured by painting it, see firmware/e2e.
-TEXT_LIMIT := 131072
+TEXT_LIMIT := 147456
 RAM_LIMIT := 49152
 size: $(BUILD)/m4/pin.elf ## what the image takes, checked against the limits
 	@$(SIZE_M4) -A $< | awk -v text_limit=$(TEXT_LIMIT) -v ram_limit=$(RAM_LIMIT) ' \

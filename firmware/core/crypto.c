@@ -16,6 +16,23 @@ void pin_sha256(uint8_t hash[PIN_HASH_SIZE], const struct pin_part *parts, size_
 	crypto_hash_sha256_final(&state, hash);
 }
 
+bool pin_sha256_read(uint8_t hash[PIN_HASH_SIZE], bool (*read)(void *ctx, uint32_t offset, void *to, size_t size), void *ctx,
+                     uint32_t offset, uint32_t size)
+{
+	crypto_hash_sha256_state state;
+	crypto_hash_sha256_init(&state);
+	uint8_t block[512];
+	for (uint32_t at = 0; at < size; at += sizeof block) {
+		size_t n = size - at < sizeof block ? size - at : sizeof block;
+		if (!read(ctx, offset + at, block, n)) {
+			return false;
+		}
+		crypto_hash_sha256_update(&state, block, n);
+	}
+	crypto_hash_sha256_final(&state, hash);
+	return true;
+}
+
 /* The libsodium functions below report failure only where a key or signature is bad. */
 
 void pin_keypair(uint8_t public_key[PIN_PUBLIC_KEY_SIZE], uint8_t secret_key[PIN_SECRET_KEY_SIZE],

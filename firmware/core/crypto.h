@@ -1,4 +1,4 @@
-/* Ed25519 (RFC 8032) and SHA-256 for the pin, by libsodium. Nothing here keeps state or fails. */
+/* Ed25519 (RFC 8032) and SHA-256 for the pin, by libsodium. Nothing here keeps state. */
 #ifndef PINFOLD_CRYPTO_H
 #define PINFOLD_CRYPTO_H
 
@@ -20,6 +20,10 @@ struct pin_part {
 
 /* Writes the SHA-256 of the n parts, one after the other. */
 void pin_sha256(uint8_t hash[PIN_HASH_SIZE], const struct pin_part *parts, size_t n);
+
+/* Writes the SHA-256 of the size bytes that read returns from offset onwards. Returns false if a read fails. */
+bool pin_sha256_read(uint8_t hash[PIN_HASH_SIZE], bool (*read)(void *ctx, uint32_t offset, void *to, size_t size), void *ctx,
+					 uint32_t offset, uint32_t size);
 
 /* Derives the key pair of a seed, RFC 8032 section 5.1.5. */
 void pin_keypair(uint8_t public_key[PIN_PUBLIC_KEY_SIZE], uint8_t secret_key[PIN_SECRET_KEY_SIZE],

@@ -4,11 +4,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "picture_flash.h"
+
 static struct fake *used;
 
 void fake_init(struct fake *fake, uint64_t seed) {
 	memset(fake, 0, sizeof *fake);
 	memset(fake->flash, 0xFF, sizeof fake->flash);
+	sim_flash_init(&fake->pictures);
 	fake->random = seed;
 	fake->phone.kind = HAL_PHONE_TRUSTED;
 	fake->phone_room = SIZE_MAX;
@@ -57,6 +60,30 @@ bool hal_flash_erase(uint32_t page) {
 	used->millis += used->erase_ms;
 	used->writes++;
 	return true;
+}
+
+static bool picture_read(void *ctx, uint32_t offset, void *to, size_t size) {
+	(void)ctx;
+	assert(offset + size <= PICTURE_FLASH_SIZE);
+	return sim_read(&used->pictures, offset, to, size);
+}
+
+static bool picture_write(void *ctx, uint32_t offset, const void *from, size_t size) {
+	(void)ctx;
+	assert(offset + size <= PICTURE_FLASH_SIZE);
+	return sim_write(&used->pictures, offset, from, size);
+}
+
+static bool picture_erase(void *ctx, uint32_t page) {
+	(void)ctx;
+	assert(page < PICTURE_FLASH_PAGES);
+	used->millis += used->erase_ms;
+	return sim_erase(&used->pictures, page);
+}
+
+const struct flash *hal_picture_flash(void) {
+	static const struct flash flash = {.read = picture_read, .write = picture_write, .erase = picture_erase};
+	return used->no_picture_flash ? NULL : &flash;
 }
 
 uint32_t hal_millis(void) {

@@ -6,6 +6,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "flash.h"
 #include "hal.h"
 #include "nor.h"
 
@@ -25,6 +26,8 @@ struct fake {
 	uint32_t erase_ms;               /* how long an erase blocks */
 	uint32_t reads;                  /* of the flash */
 	uint32_t writes; /* words written and pages erased */
+	struct sim_flash pictures; /* only the first PICTURE_FLASH_PAGES are used; set pictures.dead to make it fail */
+	bool no_picture_flash;     /* takes effect at the next boot */
 	uint32_t millis;
 	uint64_t random;
 	bool near;

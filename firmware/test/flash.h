@@ -33,7 +33,7 @@ struct sim_flash {
 	struct random random;
 };
 
-static void sim_flash_init(struct sim_flash *flash)
+static inline void sim_flash_init(struct sim_flash *flash)
 {
 	memset(flash, 0, sizeof *flash);
 	memset(flash->bytes, 0xFF, sizeof flash->bytes);
@@ -105,13 +105,13 @@ static bool sim_erase(void *ctx, uint32_t page)
 	return !flash->dead;
 }
 
-static struct flash sim_bind(struct sim_flash *flash)
+static inline struct flash sim_bind(struct sim_flash *flash)
 {
 	return (struct flash){.read = sim_read, .write = sim_write, .erase = sim_erase, .ctx = flash};
 }
 
 /* Power comes back. */
-static void sim_revive(struct sim_flash *flash)
+static inline void sim_revive(struct sim_flash *flash)
 {
 	flash->dead = false;
 	flash->cut_at = 0;
