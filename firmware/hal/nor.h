@@ -15,11 +15,16 @@ struct nor_writes {
 };
 
 /* Starts counting for a saved image. An image has no history, so each word that is not blank counts as written once. */
-static inline void nor_load(struct nor_writes *writes, const uint8_t *image) {
-	for (size_t i = 0; i < sizeof writes->count; i++) {
+static inline void nor_load_bytes(struct nor_writes *writes, const uint8_t *image, size_t size) {
+	for (size_t i = 0; i < size / HAL_FLASH_WORD; i++) {
 		const uint8_t *word = image + i * HAL_FLASH_WORD;
 		writes->count[i] = (word[0] & word[1] & word[2] & word[3]) != 0xFF;
 	}
+}
+
+/* The same for an image of HAL_FLASH_PAGES, which is the largest size. */
+static inline void nor_load(struct nor_writes *writes, const uint8_t *image) {
+	nor_load_bytes(writes, image, HAL_FLASH_PAGES * HAL_FLASH_PAGE);
 }
 
 /* Counts a write to the word at this byte offset, even one that changes no bit. Returns false if it exceeds the limit. */

@@ -49,7 +49,7 @@ type Config struct {
 	// depending on Board. Start searches the working directory and its parents, the current program's directory, and the source tree from
 	// which that program was built.
 	Firmware string
-	// Folder is the directory for the pin's sockets and flash file. Start creates it if necessary. Its absolute path must be short enough
+	// Folder is the directory for the pin's sockets and flash files. Start creates it if necessary. Its absolute path must be short enough
 	// that no socket path exceeds [MaxSocketPath].
 	Folder string
 	// Seed, if not zero, makes the pin's key and nonces deterministic. Use it only in tests, because a pin that restarts with the same seed
@@ -67,14 +67,12 @@ const (
 	displaySocket = "display"
 	monitorSocket = "monitor" // QEMU's
 	flashFile     = "flash"
+	picturesFile  = flashFile + ".pictures" // the native board derives the same name
 	seedFile      = "seed"
 )
 
 // MaxSocketPath is the maximum length of the path of a Unix domain socket, in bytes. See unix(7).
 const MaxSocketPath = 107
-
-// flashSize is that of firmware/hal/hal.h, in bytes.
-const flashSize = 32 * 4096
 
 // Folder is the directory that contains a running pin's sockets. Its methods control the pin through those sockets, even if another process
 // started the pin. Each socket serves one connection at a time, and further connections wait.
@@ -273,8 +271,10 @@ func Start(ctx context.Context, c Config) (*Pin, error) {
 	if err := file.CheckPrivateFolder(folder); err != nil { // the flash holds the pin's key
 		return nil, err
 	}
-	if err := file.CheckPrivate(p.path(flashFile)); err != nil && !errors.Is(err, os.ErrNotExist) {
-		return nil, err
+	for _, region := range flashRegions {
+		if err := file.CheckPrivate(p.path(region.file)); err != nil && !errors.Is(err, os.ErrNotExist) {
+			return nil, err
+		}
 	}
 	sockets := []string{phoneSocket, peerSocket, sensorSocket, displaySocket}
 	if c.Board == QEMU {
@@ -348,16 +348,10 @@ func (p *Pin) nativeFlags(c Config) []string {
 
 // prepareQEMU makes the files that QEMU loads: the flash as it was, or erased, and a fresh seed.
 func (p *Pin) prepareQEMU(c Config) error {
-	info, err := os.Stat(p.path(flashFile))
-	switch {
-	case errors.Is(err, os.ErrNotExist):
-		if err := file.New(p.path(flashFile), 0o600, whole(bytes.Repeat([]byte{0xFF}, flashSize))); err != nil {
+	for _, region := range flashRegions {
+		if err := prepareFlash(p.path(region.file), region.size); err != nil {
 			return err
 		}
-	case err != nil:
-		return err
-	case info.Size() != flashSize:
-		return fmt.Errorf("%s has %d bytes: want %d", p.path(flashFile), info.Size(), flashSize)
 	}
 	var seed [32]byte
 	_, _ = rand.Read(seed[:]) // it never fails

@@ -37,6 +37,9 @@ func TestStartRefuses(t *testing.T) {
 		"a link to another flash": {func(_, flash string) error {
 			return errors.Join(os.Rename(flash, flash+"2"), os.Symlink(flash+"2", flash))
 		}, "a symbolic link"},
+		"a link to other pictures": {func(folder, flash string) error {
+			return os.Symlink(flash, filepath.Join(folder, picturesFile))
+		}, "a symbolic link"},
 	} {
 		for _, board := range []Board{Native, QEMU} {
 			t.Run(name+" "+string(board), func(t *testing.T) {
@@ -64,7 +67,7 @@ func TestPrepareQEMU(t *testing.T) {
 	if err := p.prepareQEMU(Config{Board: QEMU}); err != nil {
 		t.Fatal(err)
 	}
-	for name, size := range map[string]int{flashFile: flashSize, seedFile: 32} {
+	for name, size := range map[string]int{flashFile: flashSize, picturesFile: 96 << 10, seedFile: 32} {
 		if content, err := file.ReadPrivate(p.path(name), flashSize); err != nil || len(content) != size {
 			t.Errorf("%s: %d bytes, %v, want %d that are private", name, len(content), err, size)
 		}

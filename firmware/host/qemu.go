@@ -10,11 +10,8 @@ import (
 	"pinfold/internal/platform/file"
 )
 
-// Where the board's flash and seed are, firmware/hal/mps2/mps2.h.
-const (
-	flashAddress = 0x21000000
-	seedAddress  = 0x21020000
-)
+// seedAddress is defined in firmware/hal/mps2/mps2.h.
+const seedAddress = 0x21020000
 
 func (p *Pin) qemuFlags(firmware string) []string {
 	args := []string{
@@ -22,9 +19,11 @@ func (p *Pin) qemuFlags(firmware string) []string {
 		// The clock counts instructions while the firmware computes, and real time while it sleeps. A busy host would otherwise make
 		// signing look so slow that taps time out.
 		"-icount", "shift=0,sleep=on",
-		"-device", fmt.Sprintf("loader,file=%s,addr=%#x,force-raw=on", p.path(flashFile), flashAddress),
 		"-device", fmt.Sprintf("loader,file=%s,addr=%#x,force-raw=on", p.path(seedFile), seedAddress),
 		"-qmp", "unix:" + p.path(monitorSocket) + ",server=on,wait=off",
+	}
+	for _, region := range flashRegions {
+		args = append(args, "-device", fmt.Sprintf("loader,file=%s,addr=%#x,force-raw=on", p.path(region.file), region.address))
 	}
 	for _, s := range []string{phoneSocket, peerSocket, displaySocket, sensorSocket} { // UARTs 0 to 3
 		args = append(args, "-chardev", fmt.Sprintf("socket,id=%s,path=%s,server=on,wait=off", s, p.path(s)), "-serial", "chardev:"+s)
@@ -32,7 +31,7 @@ func (p *Pin) qemuFlags(firmware string) []string {
 	return append(args, "-serial", "stdio")
 }
 
-// saveFlash stops the machine, saves its flash and ends QEMU. The file is replaced whole or not at all.
+// saveFlash stops the machine, saves its flash and ends QEMU.
 func (p *Pin) saveFlash() error {
 	conn, err := net.Dial("unix", p.path(monitorSocket))
 	if err != nil {
@@ -43,24 +42,15 @@ func (p *Pin) saveFlash() error {
 		return fmt.Errorf("monitor: %w", err)
 	}
 	m := monitor{json.NewDecoder(conn), json.NewEncoder(conn)}
-	fresh := p.path(flashFile + ".new")
-	if err := file.Replace(fresh, 0o600, whole(nil)); err != nil { // QEMU would make one that others can read
-		return fmt.Errorf("monitor: %w", err)
-	}
-	for _, c := range []struct {
-		name string
-		args map[string]any
-	}{
-		{name: "qmp_capabilities"},
-		{name: "stop"},
-		{name: "pmemsave", args: map[string]any{"val": flashAddress, "size": flashSize, "filename": fresh}},
-	} {
-		if err := m.do(c.name, c.args); err != nil {
+	for _, command := range []string{"qmp_capabilities", "stop"} {
+		if err := m.do(command, nil); err != nil {
 			return err
 		}
 	}
-	if err := os.Rename(fresh, p.path(flashFile)); err != nil {
-		return err
+	for _, region := range flashRegions {
+		if err := m.save(region, p.path(region.file)); err != nil {
+			return err
+		}
 	}
 	return m.do("quit", nil)
 }
@@ -69,6 +59,18 @@ func (p *Pin) saveFlash() error {
 type monitor struct {
 	in  *json.Decoder
 	out *json.Encoder
+}
+
+// save atomically replaces the file at path with the region's contents.
+func (m monitor) save(region flashRegion, path string) error {
+	fresh := path + ".new"
+	if err := file.Replace(fresh, 0o600, whole(nil)); err != nil { // QEMU would make one that others can read
+		return fmt.Errorf("monitor: %w", err)
+	}
+	if err := m.do("pmemsave", map[string]any{"val": region.address, "size": region.size, "filename": fresh}); err != nil {
+		return err
+	}
+	return os.Rename(fresh, path)
 }
 
 // do carries out one command. What the monitor says meanwhile of other things is passed over.

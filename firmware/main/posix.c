@@ -14,7 +14,7 @@ static struct pin pin;
 static int usage(void) {
 	fputs("usage: pin [--flash FILE] [--phone SOCKET] [--peer SOCKET] [--inject SOCKET] [--display SOCKET]\n"
 		  "           [--near] [--quiet] [--seed NUMBER] [--cut NUMBER]\n"
-		  "A SOCKET is dialled, or with listen: before it listened on.\n",
+		  "A SOCKET is dialled, or with listen: before it listened on. Pictures are stored in FILE.pictures.\n",
 		  stderr);
 	return 2;
 }

@@ -8,6 +8,7 @@
 #include "inject.h"
 #include "mirror.h"
 #include "nor.h"
+#include "picture_flash.h"
 #include "sodium/crypto_hash_sha256.h"
 #include "uart.h"
 
@@ -20,7 +21,15 @@
 #define TIMER_VALUE (*(volatile uint32_t *)0x40000004u)
 #define TIMER_RELOAD (*(volatile uint32_t *)0x40000008u)
 
-static struct nor_writes *const writes = (struct nor_writes *)MPS2_WRITES;
+/* A part of PSRAM that behaves as flash. */
+struct region {
+	uint32_t address;
+	uint32_t size;
+	struct nor_writes *writes;
+};
+
+static struct region records = {MPS2_FLASH, FLASH_SIZE, (struct nor_writes *)MPS2_WRITES};
+static struct region pictures = {MPS2_PICTURES, PICTURE_FLASH_SIZE, (struct nor_writes *)MPS2_PICTURE_WRITES};
 static struct inject injected;
 static uint8_t peer_buffer[FRAME_BUFFER(HAL_PEER_MAX)], inject_buffer[FRAME_BUFFER(INJECT_MAX)];
 static struct frame_decoder peer_frames, inject_frames;
@@ -80,7 +89,8 @@ void mps2_open(void) {
 	uart_open();
 	cortex_tick(MPS2_CLOCK_HZ / TICK_HZ);
 	open_random();
-	nor_load(writes, (const uint8_t *)MPS2_FLASH);
+	nor_load_bytes(records.writes, (const uint8_t *)records.address, records.size);
+	nor_load_bytes(pictures.writes, (const uint8_t *)pictures.address, pictures.size);
 	*(volatile uint32_t *)MPS2_RUNNING = MPS2_RUNNING_WORD;
 }
 
@@ -95,41 +105,61 @@ static void sense(void) {
 	}
 }
 
-static bool in_flash(uint32_t offset, size_t size) {
-	return offset <= FLASH_SIZE && size <= FLASH_SIZE - offset;
+static bool in_flash(const struct region *region, uint32_t offset, size_t size) {
+	return offset <= region->size && size <= region->size - offset;
 }
 
-bool hal_flash_read(uint32_t offset, void *to, size_t size) {
-	if (!in_flash(offset, size)) {
+static bool region_read(void *ctx, uint32_t offset, void *to, size_t size) {
+	const struct region *region = ctx;
+	if (!in_flash(region, offset, size)) {
 		return false;
 	}
-	memcpy(to, (const uint8_t *)MPS2_FLASH + offset, size);
+	memcpy(to, (const uint8_t *)region->address + offset, size);
 	return true;
 }
 
-bool hal_flash_write(uint32_t offset, const void *from, size_t size) {
-	if (!in_flash(offset, size) || offset % HAL_FLASH_WORD != 0 || size % HAL_FLASH_WORD != 0) {
+static bool region_write(void *ctx, uint32_t offset, const void *from, size_t size) {
+	const struct region *region = ctx;
+	if (!in_flash(region, offset, size) || offset % HAL_FLASH_WORD != 0 || size % HAL_FLASH_WORD != 0) {
 		return false;
 	}
 	for (size_t i = 0; i < size; i += HAL_FLASH_WORD) {
-		if (!nor_write(writes, offset + i)) {
+		if (!nor_write(region->writes, offset + i)) {
 			mps2_halt(NOR_LIMIT_MESSAGE);
 		}
 		uint32_t word;
 		memcpy(&word, (const uint8_t *)from + i, sizeof word);
-		volatile uint32_t *cell = (volatile uint32_t *)(MPS2_FLASH + offset + i);
+		volatile uint32_t *cell = (volatile uint32_t *)(region->address + offset + i);
 		*cell = *cell & word; /* one store: QEMU can be stopped between any two */
 	}
 	return true;
 }
 
-bool hal_flash_erase(uint32_t page) {
-	if (page >= HAL_FLASH_PAGES) {
+static bool region_erase(void *ctx, uint32_t page) {
+	const struct region *region = ctx;
+	if (page >= region->size / HAL_FLASH_PAGE) {
 		return false;
 	}
-	memset((uint8_t *)MPS2_FLASH + page * HAL_FLASH_PAGE, 0xFF, HAL_FLASH_PAGE);
-	nor_erase(writes, page);
+	memset((uint8_t *)region->address + page * HAL_FLASH_PAGE, 0xFF, HAL_FLASH_PAGE);
+	nor_erase(region->writes, page);
 	return true;
+}
+
+bool hal_flash_read(uint32_t offset, void *to, size_t size) {
+	return region_read(&records, offset, to, size);
+}
+
+bool hal_flash_write(uint32_t offset, const void *from, size_t size) {
+	return region_write(&records, offset, from, size);
+}
+
+bool hal_flash_erase(uint32_t page) {
+	return region_erase(&records, page);
+}
+
+const struct flash *hal_picture_flash(void) {
+	static const struct flash flash = {.read = region_read, .write = region_write, .erase = region_erase, .ctx = &pictures};
+	return &flash;
 }
 
 uint32_t hal_millis(void) {

@@ -12,6 +12,8 @@
        0x21020020   4 bytes  0x50464331 (little-endian) while the firmware runs: it has taken flash and seed
        0x21030000   112.5 KiB the memory of the display itself, 240 lines of 240 RGB565, as a display controller has it
        0x21050000   32 KiB   the number of writes to each word of the flash (nor.h); the firmware fills it in
+       0x21060000   96 KiB   the picture flash; if it is not loaded and saved, the pin boots without a picture
+       0x21080000   32 KiB   the number of writes to each word of the picture flash
 
    QEMU fills this memory again at each reset of the machine, which would set the store back in time: never reset it, end
    it and start it anew from what was saved. */
@@ -29,6 +31,8 @@
 #define MPS2_RUNNING_WORD 0x50464331u
 #define MPS2_DISPLAY 0x21030000u
 #define MPS2_WRITES 0x21050000u
+#define MPS2_PICTURES 0x21060000u
+#define MPS2_PICTURE_WRITES 0x21080000u
 #define MPS2_CLOCK_HZ 25000000u
 
 /* Starts the drivers. Halts, with a word in the log, if there is no seed. */
