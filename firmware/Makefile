@@ -1,7 +1,7 @@
 # The pin's firmware. `make test` is what to run after a change; firmware/README.md says what else there is.
 #
 # Needs (Debian 12): gcc make dpkg-dev libcmocka-dev gcc-arm-none-eabi libnewlib-arm-none-eabi; to run the image also
-# qemu-system-arm; for `make proto` also nanopb protobuf-compiler.
+# qemu-system-arm; for `make proto` also nanopb protobuf-compiler; for `make cppcheck` also cppcheck.
 
 BUILD := build
 # `make Q=` shows the commands.
@@ -19,7 +19,7 @@ OBJCOPY_M4 ?= arm-none-eabi-objcopy
 .SECONDARY:
 .PHONY: native m4 test lives-long size reproducible proto faces clean
 
--include core.mk steps.mk art.mk
+-include core.mk steps.mk art.mk cppcheck.mk
 
 # ---- third party: Debian's patched libsodium and nanopb, see third_party.lock
 
@@ -147,6 +147,26 @@ reproducible: $(FETCHED) ## the image is the same, wherever it is built
 		sum=$$(sha256sum <$$at/build/m4/pin.bin); echo "$$sum $$at"; sums="$$sums $$sum"; \
 	done; set -- $$sums; test "$$1" = "$$3" || { echo "the images differ"; exit 1; }
 
+# ---- builds from a release's sources, for e2e/released_test.go. The stem is the release's commit.
+
+$(BUILD)/released/%/source:
+	$(Q)rm -rf $@.new && mkdir -p $@.new
+	$(Q)git archive $* core gen hal main | tar -x -C $@.new
+	$(Q)mv $@.new $@
+
+# The released firmware.
+$(BUILD)/released/%/pin: $(BUILD)/released/%/source $(call third_objects,native)
+	$(Q)$(CC_NATIVE) $(NATIVE) -O0 -I$</core -I$</hal -I$</gen $(INCLUDE) $</core/*.c $</gen/*.c $</hal/*.c $</hal/posix/*.c \
+		$</main/posix.c $(filter %.o,$^) -o $@
+
+# The released board layers with the current core.
+$(BUILD)/released/%/board: $(BUILD)/released/%/source $(BUILD)/native/libpin.a
+	$(Q)$(CC_NATIVE) $(NATIVE) $(WARN) -I$</hal $(INCLUDE) $</hal/*.c $</hal/posix/*.c $</main/posix.c $(filter %.a,$^) -o $@
+
+$(BUILD)/released/%/board.elf: $(BUILD)/released/%/source $(call objects,m4,$(CORE_SOURCES)) $(call third_objects,m4)
+	$(Q)$(CC_M4) $(M4) $(WARN) -I$</hal $(INCLUDE) -nostartfiles -T $</hal/mps2/mps2.ld -Wl,--gc-sections -Wl,--fatal-warnings \
+		$</hal/*.c $</hal/mps2/*.c $</main/mps2.c $(filter %.o,$^) -o $@
+
 # ---- tests
 
 # What a test takes beside its own file and the library.
@@ -185,4 +205,4 @@ proto: ## gen/pin.pb.* of the phone link
 	@! grep -n pb_callback_t gen/pin.pb.h || { echo "a field has no size in pin.options"; exit 1; }
 
 clean:
-	rm -rf $(BUILD)/native $(BUILD)/m4 $(BUILD)/test $(BUILD)/reproducible
+	rm -rf $(BUILD)/native $(BUILD)/m4 $(BUILD)/test $(BUILD)/reproducible $(BUILD)/released
