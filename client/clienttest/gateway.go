@@ -73,6 +73,7 @@ func New() *Gateway {
 }
 
 // Server is a fake gateway that [Serve] and [Listen] can run. It is implemented by [*Gateway] and by any type that embeds one.
+// ParticipantService and UpdateService are also served if the type implements them.
 type Server interface {
 	gatewayv1.GatewayServiceServer
 	gatewayv1.OperatorServiceServer
@@ -107,6 +108,12 @@ func Listen(t testing.TB, s Server) *bufconn.Listener {
 	server := serve.New(slog.New(slog.DiscardHandler), gate.New(g.identify, nil, friends))
 	for _, service := range []grpc.ServiceDesc{gatewayv1.GatewayService_ServiceDesc, gatewayv1.OperatorService_ServiceDesc} {
 		server.RegisterService(g.inTurn(service), s)
+	}
+	if _, ok := s.(gatewayv1.ParticipantServiceServer); ok {
+		server.RegisterService(g.inTurn(gatewayv1.ParticipantService_ServiceDesc), s)
+	}
+	if _, ok := s.(gatewayv1.UpdateServiceServer); ok {
+		server.RegisterService(g.inTurn(gatewayv1.UpdateService_ServiceDesc), s)
 	}
 	server.Serving(true)
 	l := bufconn.Listen(1 << 17)
