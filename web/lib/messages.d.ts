@@ -138,6 +138,7 @@ export interface Methods {
 	"OverviewService/GetOverview": { request: DeepPartial<GetOverviewRequest>, response: Overview };
 	"PairPin": { request: DeepPartial<ProveRequest>, response: Session };
 	"ParticipantService/AllowTrading": { request: DeepPartial<AllowTradingRequest>, response: AllowTradingResponse };
+	"ParticipantService/GetWornPicture": { request: DeepPartial<GetWornPictureRequest>, response: GetWornPictureResponse };
 	"ParticipantService/MarkForTrade": { request: DeepPartial<MarkForTradeRequest>, response: MarkForTradeResponse };
 	"ParticipantService/WearCopy": { request: DeepPartial<WearCopyRequest>, response: WearCopyResponse };
 	"PosterService/GetPoster": { request: DeepPartial<GetPosterRequest>, response: Poster };
@@ -1386,6 +1387,16 @@ export interface GetTimelineResponse {
 export interface GetTradingRequest {
 	attendees: number;
 	draw: Draw;
+}
+
+export interface GetWornPictureRequest {
+	knownId: string;
+	minSeq: string;
+}
+
+export interface GetWornPictureResponse {
+	id: string;
+	picture: string;
 }
 
 export interface Guest {

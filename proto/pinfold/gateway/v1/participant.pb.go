@@ -362,6 +362,161 @@ func (b0 AllowTradingResponse_builder) Build() *AllowTradingResponse {
 	return m0
 }
 
+type GetWornPictureRequest struct {
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_KnownId []byte                 `protobuf:"bytes,1,opt,name=known_id,json=knownId,proto3"`
+	xxx_hidden_MinSeq  uint64                 `protobuf:"varint,2,opt,name=min_seq,json=minSeq,proto3"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *GetWornPictureRequest) Reset() {
+	*x = GetWornPictureRequest{}
+	mi := &file_pinfold_gateway_v1_participant_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GetWornPictureRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GetWornPictureRequest) ProtoMessage() {}
+
+func (x *GetWornPictureRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_participant_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *GetWornPictureRequest) GetKnownId() []byte {
+	if x != nil {
+		return x.xxx_hidden_KnownId
+	}
+	return nil
+}
+
+func (x *GetWornPictureRequest) GetMinSeq() uint64 {
+	if x != nil {
+		return x.xxx_hidden_MinSeq
+	}
+	return 0
+}
+
+func (x *GetWornPictureRequest) SetKnownId(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_KnownId = v
+}
+
+func (x *GetWornPictureRequest) SetMinSeq(v uint64) {
+	x.xxx_hidden_MinSeq = v
+}
+
+type GetWornPictureRequest_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The id of the picture that the caller already has, if any.
+	KnownId []byte
+	// The `seq` of the last update that the caller received, so that the picture does not show an older state.
+	MinSeq uint64
+}
+
+func (b0 GetWornPictureRequest_builder) Build() *GetWornPictureRequest {
+	m0 := &GetWornPictureRequest{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_KnownId = b.KnownId
+	x.xxx_hidden_MinSeq = b.MinSeq
+	return m0
+}
+
+type GetWornPictureResponse struct {
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Id      []byte                 `protobuf:"bytes,1,opt,name=id,proto3"`
+	xxx_hidden_Picture []byte                 `protobuf:"bytes,2,opt,name=picture,proto3"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *GetWornPictureResponse) Reset() {
+	*x = GetWornPictureResponse{}
+	mi := &file_pinfold_gateway_v1_participant_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GetWornPictureResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GetWornPictureResponse) ProtoMessage() {}
+
+func (x *GetWornPictureResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_participant_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *GetWornPictureResponse) GetId() []byte {
+	if x != nil {
+		return x.xxx_hidden_Id
+	}
+	return nil
+}
+
+func (x *GetWornPictureResponse) GetPicture() []byte {
+	if x != nil {
+		return x.xxx_hidden_Picture
+	}
+	return nil
+}
+
+func (x *GetWornPictureResponse) SetId(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Id = v
+}
+
+func (x *GetWornPictureResponse) SetPicture(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Picture = v
+}
+
+type GetWornPictureResponse_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The first 8 bytes of the picture's SHA-256.
+	Id []byte
+	// The picture in format 1, to pass to the pin unchanged. This field is empty if `id` equals `known_id`.
+	Picture []byte
+}
+
+func (b0 GetWornPictureResponse_builder) Build() *GetWornPictureResponse {
+	m0 := &GetWornPictureResponse{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Id = b.Id
+	x.xxx_hidden_Picture = b.Picture
+	return m0
+}
+
 var File_pinfold_gateway_v1_participant_proto protoreflect.FileDescriptor
 
 const file_pinfold_gateway_v1_participant_proto_rawDesc = "" +
@@ -376,33 +531,44 @@ const file_pinfold_gateway_v1_participant_proto_rawDesc = "" +
 	"\x14MarkForTradeResponse\"/\n" +
 	"\x13AllowTradingRequest\x12\x18\n" +
 	"\asession\x18\x01 \x01(\tR\asession\"\x16\n" +
-	"\x14AllowTradingResponse2\xc7\x02\n" +
+	"\x14AllowTradingResponse\"K\n" +
+	"\x15GetWornPictureRequest\x12\x19\n" +
+	"\bknown_id\x18\x01 \x01(\fR\aknownId\x12\x17\n" +
+	"\amin_seq\x18\x02 \x01(\x04R\x06minSeq\"B\n" +
+	"\x16GetWornPictureResponse\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\fR\x02id\x12\x18\n" +
+	"\apicture\x18\x02 \x01(\fR\apicture2\xb7\x03\n" +
 	"\x12ParticipantService\x12\\\n" +
 	"\bWearCopy\x12#.pinfold.gateway.v1.WearCopyRequest\x1a$.pinfold.gateway.v1.WearCopyResponse\"\x05\xa2\x94%\x01\x02\x12h\n" +
 	"\fMarkForTrade\x12'.pinfold.gateway.v1.MarkForTradeRequest\x1a(.pinfold.gateway.v1.MarkForTradeResponse\"\x05\xa2\x94%\x01\x02\x12i\n" +
-	"\fAllowTrading\x12'.pinfold.gateway.v1.AllowTradingRequest\x1a(.pinfold.gateway.v1.AllowTradingResponse\"\x06\xa2\x94%\x02\x02\x06B,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
+	"\fAllowTrading\x12'.pinfold.gateway.v1.AllowTradingRequest\x1a(.pinfold.gateway.v1.AllowTradingResponse\"\x06\xa2\x94%\x02\x02\x06\x12n\n" +
+	"\x0eGetWornPicture\x12).pinfold.gateway.v1.GetWornPictureRequest\x1a*.pinfold.gateway.v1.GetWornPictureResponse\"\x05\xa2\x94%\x01\x02B,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
 
-var file_pinfold_gateway_v1_participant_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
+var file_pinfold_gateway_v1_participant_proto_msgTypes = make([]protoimpl.MessageInfo, 8)
 var file_pinfold_gateway_v1_participant_proto_goTypes = []any{
-	(*WearCopyRequest)(nil),      // 0: pinfold.gateway.v1.WearCopyRequest
-	(*WearCopyResponse)(nil),     // 1: pinfold.gateway.v1.WearCopyResponse
-	(*MarkForTradeRequest)(nil),  // 2: pinfold.gateway.v1.MarkForTradeRequest
-	(*MarkForTradeResponse)(nil), // 3: pinfold.gateway.v1.MarkForTradeResponse
-	(*AllowTradingRequest)(nil),  // 4: pinfold.gateway.v1.AllowTradingRequest
-	(*AllowTradingResponse)(nil), // 5: pinfold.gateway.v1.AllowTradingResponse
-	(*v1.Copy)(nil),              // 6: pinfold.log.v1.Copy
+	(*WearCopyRequest)(nil),        // 0: pinfold.gateway.v1.WearCopyRequest
+	(*WearCopyResponse)(nil),       // 1: pinfold.gateway.v1.WearCopyResponse
+	(*MarkForTradeRequest)(nil),    // 2: pinfold.gateway.v1.MarkForTradeRequest
+	(*MarkForTradeResponse)(nil),   // 3: pinfold.gateway.v1.MarkForTradeResponse
+	(*AllowTradingRequest)(nil),    // 4: pinfold.gateway.v1.AllowTradingRequest
+	(*AllowTradingResponse)(nil),   // 5: pinfold.gateway.v1.AllowTradingResponse
+	(*GetWornPictureRequest)(nil),  // 6: pinfold.gateway.v1.GetWornPictureRequest
+	(*GetWornPictureResponse)(nil), // 7: pinfold.gateway.v1.GetWornPictureResponse
+	(*v1.Copy)(nil),                // 8: pinfold.log.v1.Copy
 }
 var file_pinfold_gateway_v1_participant_proto_depIdxs = []int32{
-	6, // 0: pinfold.gateway.v1.WearCopyRequest.copy:type_name -> pinfold.log.v1.Copy
-	6, // 1: pinfold.gateway.v1.MarkForTradeRequest.copy:type_name -> pinfold.log.v1.Copy
+	8, // 0: pinfold.gateway.v1.WearCopyRequest.copy:type_name -> pinfold.log.v1.Copy
+	8, // 1: pinfold.gateway.v1.MarkForTradeRequest.copy:type_name -> pinfold.log.v1.Copy
 	0, // 2: pinfold.gateway.v1.ParticipantService.WearCopy:input_type -> pinfold.gateway.v1.WearCopyRequest
 	2, // 3: pinfold.gateway.v1.ParticipantService.MarkForTrade:input_type -> pinfold.gateway.v1.MarkForTradeRequest
 	4, // 4: pinfold.gateway.v1.ParticipantService.AllowTrading:input_type -> pinfold.gateway.v1.AllowTradingRequest
-	1, // 5: pinfold.gateway.v1.ParticipantService.WearCopy:output_type -> pinfold.gateway.v1.WearCopyResponse
-	3, // 6: pinfold.gateway.v1.ParticipantService.MarkForTrade:output_type -> pinfold.gateway.v1.MarkForTradeResponse
-	5, // 7: pinfold.gateway.v1.ParticipantService.AllowTrading:output_type -> pinfold.gateway.v1.AllowTradingResponse
-	5, // [5:8] is the sub-list for method output_type
-	2, // [2:5] is the sub-list for method input_type
+	6, // 5: pinfold.gateway.v1.ParticipantService.GetWornPicture:input_type -> pinfold.gateway.v1.GetWornPictureRequest
+	1, // 6: pinfold.gateway.v1.ParticipantService.WearCopy:output_type -> pinfold.gateway.v1.WearCopyResponse
+	3, // 7: pinfold.gateway.v1.ParticipantService.MarkForTrade:output_type -> pinfold.gateway.v1.MarkForTradeResponse
+	5, // 8: pinfold.gateway.v1.ParticipantService.AllowTrading:output_type -> pinfold.gateway.v1.AllowTradingResponse
+	7, // 9: pinfold.gateway.v1.ParticipantService.GetWornPicture:output_type -> pinfold.gateway.v1.GetWornPictureResponse
+	6, // [6:10] is the sub-list for method output_type
+	2, // [2:6] is the sub-list for method input_type
 	2, // [2:2] is the sub-list for extension type_name
 	2, // [2:2] is the sub-list for extension extendee
 	0, // [0:2] is the sub-list for field type_name
@@ -419,7 +585,7 @@ func file_pinfold_gateway_v1_participant_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_gateway_v1_participant_proto_rawDesc), len(file_pinfold_gateway_v1_participant_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   6,
+			NumMessages:   8,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

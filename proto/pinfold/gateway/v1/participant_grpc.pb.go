@@ -19,16 +19,17 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	ParticipantService_WearCopy_FullMethodName     = "/pinfold.gateway.v1.ParticipantService/WearCopy"
-	ParticipantService_MarkForTrade_FullMethodName = "/pinfold.gateway.v1.ParticipantService/MarkForTrade"
-	ParticipantService_AllowTrading_FullMethodName = "/pinfold.gateway.v1.ParticipantService/AllowTrading"
+	ParticipantService_WearCopy_FullMethodName       = "/pinfold.gateway.v1.ParticipantService/WearCopy"
+	ParticipantService_MarkForTrade_FullMethodName   = "/pinfold.gateway.v1.ParticipantService/MarkForTrade"
+	ParticipantService_AllowTrading_FullMethodName   = "/pinfold.gateway.v1.ParticipantService/AllowTrading"
+	ParticipantService_GetWornPicture_FullMethodName = "/pinfold.gateway.v1.ParticipantService/GetWornPicture"
 )
 
 // ParticipantServiceClient is the client API for ParticipantService service.
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// ParticipantService stores an attendee's choices about their trading pins.
+// ParticipantService stores an attendee's choices about their trading pins, and draws the pin that they wear.
 //
 // `GetHoldings` and the topic `holdings` return the choices. A choice ends when its copy is traded away, and a restore
 // ends them all. Choosing a copy that the caller does not own fails with `TRADE_REFUSED` and the refusal `NOT_OWNER`.
@@ -45,6 +46,8 @@ type ParticipantServiceClient interface {
 	// desk, or an older session of the same wearer without that limit. The call fails with `STALE` if the session is not
 	// open. To take the permission back, end the session.
 	AllowTrading(ctx context.Context, in *AllowTradingRequest, opts ...grpc.CallOption) (*AllowTradingResponse, error)
+	// GetWornPicture draws what the caller wears, for a wearable's display. See docs/reference/phone-link.md.
+	GetWornPicture(ctx context.Context, in *GetWornPictureRequest, opts ...grpc.CallOption) (*GetWornPictureResponse, error)
 }
 
 type participantServiceClient struct {
@@ -85,11 +88,21 @@ func (c *participantServiceClient) AllowTrading(ctx context.Context, in *AllowTr
 	return out, nil
 }
 
+func (c *participantServiceClient) GetWornPicture(ctx context.Context, in *GetWornPictureRequest, opts ...grpc.CallOption) (*GetWornPictureResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(GetWornPictureResponse)
+	err := c.cc.Invoke(ctx, ParticipantService_GetWornPicture_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // ParticipantServiceServer is the server API for ParticipantService service.
 // All implementations must embed UnimplementedParticipantServiceServer
 // for forward compatibility.
 //
-// ParticipantService stores an attendee's choices about their trading pins.
+// ParticipantService stores an attendee's choices about their trading pins, and draws the pin that they wear.
 //
 // `GetHoldings` and the topic `holdings` return the choices. A choice ends when its copy is traded away, and a restore
 // ends them all. Choosing a copy that the caller does not own fails with `TRADE_REFUSED` and the refusal `NOT_OWNER`.
@@ -106,6 +119,8 @@ type ParticipantServiceServer interface {
 	// desk, or an older session of the same wearer without that limit. The call fails with `STALE` if the session is not
 	// open. To take the permission back, end the session.
 	AllowTrading(context.Context, *AllowTradingRequest) (*AllowTradingResponse, error)
+	// GetWornPicture draws what the caller wears, for a wearable's display. See docs/reference/phone-link.md.
+	GetWornPicture(context.Context, *GetWornPictureRequest) (*GetWornPictureResponse, error)
 	mustEmbedUnimplementedParticipantServiceServer()
 }
 
@@ -124,6 +139,9 @@ func (UnimplementedParticipantServiceServer) MarkForTrade(context.Context, *Mark
 }
 func (UnimplementedParticipantServiceServer) AllowTrading(context.Context, *AllowTradingRequest) (*AllowTradingResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method AllowTrading not implemented")
+}
+func (UnimplementedParticipantServiceServer) GetWornPicture(context.Context, *GetWornPictureRequest) (*GetWornPictureResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method GetWornPicture not implemented")
 }
 func (UnimplementedParticipantServiceServer) mustEmbedUnimplementedParticipantServiceServer() {}
 func (UnimplementedParticipantServiceServer) testEmbeddedByValue()                            {}
@@ -200,6 +218,24 @@ func _ParticipantService_AllowTrading_Handler(srv interface{}, ctx context.Conte
 	return interceptor(ctx, in, info, handler)
 }
 
+func _ParticipantService_GetWornPicture_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(GetWornPictureRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ParticipantServiceServer).GetWornPicture(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ParticipantService_GetWornPicture_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ParticipantServiceServer).GetWornPicture(ctx, req.(*GetWornPictureRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // ParticipantService_ServiceDesc is the grpc.ServiceDesc for ParticipantService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -218,6 +254,10 @@ var ParticipantService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "AllowTrading",
 			Handler:    _ParticipantService_AllowTrading_Handler,
+		},
+		{
+			MethodName: "GetWornPicture",
+			Handler:    _ParticipantService_GetWornPicture_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},

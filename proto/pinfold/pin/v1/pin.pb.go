@@ -264,6 +264,15 @@ func (x *ToPin) GetRetire() *Retire {
 	return nil
 }
 
+func (x *ToPin) GetPutPicture() *PutPicture {
+	if x != nil {
+		if x, ok := x.xxx_hidden_Message.(*toPin_PutPicture); ok {
+			return x.PutPicture
+		}
+	}
+	return nil
+}
+
 func (x *ToPin) SetRequest(v uint32) {
 	x.xxx_hidden_Request = v
 }
@@ -346,6 +355,14 @@ func (x *ToPin) SetRetire(v *Retire) {
 		return
 	}
 	x.xxx_hidden_Message = &toPin_Retire{v}
+}
+
+func (x *ToPin) SetPutPicture(v *PutPicture) {
+	if v == nil {
+		x.xxx_hidden_Message = nil
+		return
+	}
+	x.xxx_hidden_Message = &toPin_PutPicture{v}
 }
 
 func (x *ToPin) HasMessage() bool {
@@ -435,6 +452,14 @@ func (x *ToPin) HasRetire() bool {
 	return ok
 }
 
+func (x *ToPin) HasPutPicture() bool {
+	if x == nil {
+		return false
+	}
+	_, ok := x.xxx_hidden_Message.(*toPin_PutPicture)
+	return ok
+}
+
 func (x *ToPin) ClearMessage() {
 	x.xxx_hidden_Message = nil
 }
@@ -499,6 +524,12 @@ func (x *ToPin) ClearRetire() {
 	}
 }
 
+func (x *ToPin) ClearPutPicture() {
+	if _, ok := x.xxx_hidden_Message.(*toPin_PutPicture); ok {
+		x.xxx_hidden_Message = nil
+	}
+}
+
 const ToPin_Message_not_set_case case_ToPin_Message = 0
 const ToPin_Hello_case case_ToPin_Message = 2
 const ToPin_SetTime_case case_ToPin_Message = 3
@@ -510,6 +541,7 @@ const ToPin_ChooseBackground_case case_ToPin_Message = 8
 const ToPin_Wipe_case case_ToPin_Message = 9
 const ToPin_MayDrop_case case_ToPin_Message = 10
 const ToPin_Retire_case case_ToPin_Message = 11
+const ToPin_PutPicture_case case_ToPin_Message = 12
 
 func (x *ToPin) WhichMessage() case_ToPin_Message {
 	if x == nil {
@@ -536,6 +568,8 @@ func (x *ToPin) WhichMessage() case_ToPin_Message {
 		return ToPin_MayDrop_case
 	case *toPin_Retire:
 		return ToPin_Retire_case
+	case *toPin_PutPicture:
+		return ToPin_PutPicture_case
 	default:
 		return ToPin_Message_not_set_case
 	}
@@ -569,6 +603,8 @@ type ToPin_builder struct {
 	MayDrop *MayDrop
 	// The pin responds with `Info`.
 	Retire *Retire
+	// The pin responds with `PictureProgress`.
+	PutPicture *PutPicture
 	// -- end of xxx_hidden_Message
 }
 
@@ -606,6 +642,9 @@ func (b0 ToPin_builder) Build() *ToPin {
 	}
 	if b.Retire != nil {
 		x.xxx_hidden_Message = &toPin_Retire{b.Retire}
+	}
+	if b.PutPicture != nil {
+		x.xxx_hidden_Message = &toPin_PutPicture{b.PutPicture}
 	}
 	return m0
 }
@@ -676,6 +715,11 @@ type toPin_Retire struct {
 	Retire *Retire `protobuf:"bytes,11,opt,name=retire,proto3,oneof"`
 }
 
+type toPin_PutPicture struct {
+	// The pin responds with `PictureProgress`.
+	PutPicture *PutPicture `protobuf:"bytes,12,opt,name=put_picture,json=putPicture,proto3,oneof"`
+}
+
 func (*toPin_Hello) isToPin_Message() {}
 
 func (*toPin_SetTime) isToPin_Message() {}
@@ -695,6 +739,8 @@ func (*toPin_Wipe) isToPin_Message() {}
 func (*toPin_MayDrop) isToPin_Message() {}
 
 func (*toPin_Retire) isToPin_Message() {}
+
+func (*toPin_PutPicture) isToPin_Message() {}
 
 // FromPin is one response or notification from a pin. The pin sets exactly one field in addition to `request`.
 type FromPin struct {
@@ -800,6 +846,15 @@ func (x *FromPin) GetError() *Error {
 	return nil
 }
 
+func (x *FromPin) GetPictureProgress() *PictureProgress {
+	if x != nil {
+		if x, ok := x.xxx_hidden_Message.(*fromPin_PictureProgress); ok {
+			return x.PictureProgress
+		}
+	}
+	return nil
+}
+
 func (x *FromPin) SetRequest(v uint32) {
 	x.xxx_hidden_Request = v
 }
@@ -858,6 +913,14 @@ func (x *FromPin) SetError(v *Error) {
 		return
 	}
 	x.xxx_hidden_Message = &fromPin_Error{v}
+}
+
+func (x *FromPin) SetPictureProgress(v *PictureProgress) {
+	if v == nil {
+		x.xxx_hidden_Message = nil
+		return
+	}
+	x.xxx_hidden_Message = &fromPin_PictureProgress{v}
 }
 
 func (x *FromPin) HasMessage() bool {
@@ -923,6 +986,14 @@ func (x *FromPin) HasError() bool {
 	return ok
 }
 
+func (x *FromPin) HasPictureProgress() bool {
+	if x == nil {
+		return false
+	}
+	_, ok := x.xxx_hidden_Message.(*fromPin_PictureProgress)
+	return ok
+}
+
 func (x *FromPin) ClearMessage() {
 	x.xxx_hidden_Message = nil
 }
@@ -969,6 +1040,12 @@ func (x *FromPin) ClearError() {
 	}
 }
 
+func (x *FromPin) ClearPictureProgress() {
+	if _, ok := x.xxx_hidden_Message.(*fromPin_PictureProgress); ok {
+		x.xxx_hidden_Message = nil
+	}
+}
+
 const FromPin_Message_not_set_case case_FromPin_Message = 0
 const FromPin_Info_case case_FromPin_Message = 2
 const FromPin_Statement_case case_FromPin_Message = 3
@@ -977,6 +1054,7 @@ const FromPin_PressButton_case case_FromPin_Message = 5
 const FromPin_Empty_case case_FromPin_Message = 6
 const FromPin_BackgroundChosen_case case_FromPin_Message = 7
 const FromPin_Error_case case_FromPin_Message = 8
+const FromPin_PictureProgress_case case_FromPin_Message = 9
 
 func (x *FromPin) WhichMessage() case_FromPin_Message {
 	if x == nil {
@@ -997,6 +1075,8 @@ func (x *FromPin) WhichMessage() case_FromPin_Message {
 		return FromPin_BackgroundChosen_case
 	case *fromPin_Error:
 		return FromPin_Error_case
+	case *fromPin_PictureProgress:
+		return FromPin_PictureProgress_case
 	default:
 		return FromPin_Message_not_set_case
 	}
@@ -1024,6 +1104,8 @@ type FromPin_builder struct {
 	BackgroundChosen *BackgroundChosen
 	// The request failed.
 	Error *Error
+	// The response to `PutPicture`.
+	PictureProgress *PictureProgress
 	// -- end of xxx_hidden_Message
 }
 
@@ -1052,6 +1134,9 @@ func (b0 FromPin_builder) Build() *FromPin {
 	}
 	if b.Error != nil {
 		x.xxx_hidden_Message = &fromPin_Error{b.Error}
+	}
+	if b.PictureProgress != nil {
+		x.xxx_hidden_Message = &fromPin_PictureProgress{b.PictureProgress}
 	}
 	return m0
 }
@@ -1105,6 +1190,11 @@ type fromPin_Error struct {
 	Error *Error `protobuf:"bytes,8,opt,name=error,proto3,oneof"`
 }
 
+type fromPin_PictureProgress struct {
+	// The response to `PutPicture`.
+	PictureProgress *PictureProgress `protobuf:"bytes,9,opt,name=picture_progress,json=pictureProgress,proto3,oneof"`
+}
+
 func (*fromPin_Info) isFromPin_Message() {}
 
 func (*fromPin_Statement) isFromPin_Message() {}
@@ -1118,6 +1208,8 @@ func (*fromPin_Empty) isFromPin_Message() {}
 func (*fromPin_BackgroundChosen) isFromPin_Message() {}
 
 func (*fromPin_Error) isFromPin_Message() {}
+
+func (*fromPin_PictureProgress) isFromPin_Message() {}
 
 // Hello requests the pin's state.
 type Hello struct {
@@ -1551,6 +1643,9 @@ type SetFace struct {
 	xxx_hidden_BackgroundName        string                 `protobuf:"bytes,12,opt,name=background_name,json=backgroundName,proto3"`
 	xxx_hidden_NextBackgroundName    string                 `protobuf:"bytes,13,opt,name=next_background_name,json=nextBackgroundName,proto3"`
 	xxx_hidden_FriendsPerBackground  uint32                 `protobuf:"varint,14,opt,name=friends_per_background,json=friendsPerBackground,proto3"`
+	xxx_hidden_KeepPicture           bool                   `protobuf:"varint,15,opt,name=keep_picture,json=keepPicture,proto3"`
+	xxx_hidden_PackWaiting           bool                   `protobuf:"varint,16,opt,name=pack_waiting,json=packWaiting,proto3"`
+	xxx_hidden_OfferWaiting          bool                   `protobuf:"varint,17,opt,name=offer_waiting,json=offerWaiting,proto3"`
 	unknownFields                    protoimpl.UnknownFields
 	sizeCache                        protoimpl.SizeCache
 }
@@ -1678,6 +1773,27 @@ func (x *SetFace) GetFriendsPerBackground() uint32 {
 	return 0
 }
 
+func (x *SetFace) GetKeepPicture() bool {
+	if x != nil {
+		return x.xxx_hidden_KeepPicture
+	}
+	return false
+}
+
+func (x *SetFace) GetPackWaiting() bool {
+	if x != nil {
+		return x.xxx_hidden_PackWaiting
+	}
+	return false
+}
+
+func (x *SetFace) GetOfferWaiting() bool {
+	if x != nil {
+		return x.xxx_hidden_OfferWaiting
+	}
+	return false
+}
+
 func (x *SetFace) SetFriends(v uint32) {
 	x.xxx_hidden_Friends = v
 }
@@ -1734,6 +1850,18 @@ func (x *SetFace) SetFriendsPerBackground(v uint32) {
 	x.xxx_hidden_FriendsPerBackground = v
 }
 
+func (x *SetFace) SetKeepPicture(v bool) {
+	x.xxx_hidden_KeepPicture = v
+}
+
+func (x *SetFace) SetPackWaiting(v bool) {
+	x.xxx_hidden_PackWaiting = v
+}
+
+func (x *SetFace) SetOfferWaiting(v bool) {
+	x.xxx_hidden_OfferWaiting = v
+}
+
 type SetFace_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -1768,6 +1896,13 @@ type SetFace_builder struct {
 	// The number of friends needed for each background, which is also the number of segments in the progress ring on the
 	// pin's display. The default is 5.
 	FriendsPerBackground uint32
+	// Whether this phone keeps the pin's picture up to date with `PutPicture`. If this field is false, the pin deletes
+	// its picture, which could otherwise show a pin that the wearer no longer has.
+	KeepPicture bool
+	// Whether the wearer has a pack to open. The pin shows a mark until the next `SetFace` or restart.
+	PackWaiting bool
+	// Whether the wearer has an offer to answer. The pin shows a mark until the next `SetFace` or restart.
+	OfferWaiting bool
 }
 
 func (b0 SetFace_builder) Build() *SetFace {
@@ -1788,6 +1923,212 @@ func (b0 SetFace_builder) Build() *SetFace {
 	x.xxx_hidden_BackgroundName = b.BackgroundName
 	x.xxx_hidden_NextBackgroundName = b.NextBackgroundName
 	x.xxx_hidden_FriendsPerBackground = b.FriendsPerBackground
+	x.xxx_hidden_KeepPicture = b.KeepPicture
+	x.xxx_hidden_PackWaiting = b.PackWaiting
+	x.xxx_hidden_OfferWaiting = b.OfferWaiting
+	return m0
+}
+
+// PutPicture transfers part of a picture (docs/reference/formats/picture.md). Start with a request without `data`, and
+// then follow each `PictureProgress`. The pin shows its previous picture until it has verified the new one.
+//
+// A request for another picture abandons the transfer in progress. If the complete picture is malformed or does not
+// match its id, the pin discards it and responds with `FAULT_MALFORMED`.
+type PutPicture struct {
+	state             protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Id     []byte                 `protobuf:"bytes,1,opt,name=id,proto3"`
+	xxx_hidden_Size   uint32                 `protobuf:"varint,2,opt,name=size,proto3"`
+	xxx_hidden_Offset uint32                 `protobuf:"varint,3,opt,name=offset,proto3"`
+	xxx_hidden_Data   []byte                 `protobuf:"bytes,4,opt,name=data,proto3"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
+}
+
+func (x *PutPicture) Reset() {
+	*x = PutPicture{}
+	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PutPicture) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PutPicture) ProtoMessage() {}
+
+func (x *PutPicture) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *PutPicture) GetId() []byte {
+	if x != nil {
+		return x.xxx_hidden_Id
+	}
+	return nil
+}
+
+func (x *PutPicture) GetSize() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Size
+	}
+	return 0
+}
+
+func (x *PutPicture) GetOffset() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Offset
+	}
+	return 0
+}
+
+func (x *PutPicture) GetData() []byte {
+	if x != nil {
+		return x.xxx_hidden_Data
+	}
+	return nil
+}
+
+func (x *PutPicture) SetId(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Id = v
+}
+
+func (x *PutPicture) SetSize(v uint32) {
+	x.xxx_hidden_Size = v
+}
+
+func (x *PutPicture) SetOffset(v uint32) {
+	x.xxx_hidden_Offset = v
+}
+
+func (x *PutPicture) SetData(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Data = v
+}
+
+type PutPicture_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The first 8 bytes of the picture's SHA-256.
+	Id []byte
+	// The size of the whole picture, from 1 to 48,000 bytes.
+	Size uint32
+	// The position of `data` in the picture. The pin ignores `data` if it needs another position or is busy.
+	Offset uint32
+	// At most 448 bytes. The length must be a multiple of 4, except at the end of the picture.
+	Data []byte
+}
+
+func (b0 PutPicture_builder) Build() *PutPicture {
+	m0 := &PutPicture{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Id = b.Id
+	x.xxx_hidden_Size = b.Size
+	x.xxx_hidden_Offset = b.Offset
+	x.xxx_hidden_Data = b.Data
+	return m0
+}
+
+// PictureProgress tells the phone how to continue a transfer.
+type PictureProgress struct {
+	state             protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Stored bool                   `protobuf:"varint,1,opt,name=stored,proto3"`
+	xxx_hidden_Offset uint32                 `protobuf:"varint,2,opt,name=offset,proto3"`
+	xxx_hidden_WaitMs uint32                 `protobuf:"varint,3,opt,name=wait_ms,json=waitMs,proto3"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
+}
+
+func (x *PictureProgress) Reset() {
+	*x = PictureProgress{}
+	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PictureProgress) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PictureProgress) ProtoMessage() {}
+
+func (x *PictureProgress) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *PictureProgress) GetStored() bool {
+	if x != nil {
+		return x.xxx_hidden_Stored
+	}
+	return false
+}
+
+func (x *PictureProgress) GetOffset() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Offset
+	}
+	return 0
+}
+
+func (x *PictureProgress) GetWaitMs() uint32 {
+	if x != nil {
+		return x.xxx_hidden_WaitMs
+	}
+	return 0
+}
+
+func (x *PictureProgress) SetStored(v bool) {
+	x.xxx_hidden_Stored = v
+}
+
+func (x *PictureProgress) SetOffset(v uint32) {
+	x.xxx_hidden_Offset = v
+}
+
+func (x *PictureProgress) SetWaitMs(v uint32) {
+	x.xxx_hidden_WaitMs = v
+}
+
+type PictureProgress_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// Whether this is now the pin's picture, and survives a power cut.
+	Stored bool
+	// The position of the next byte that the pin needs. It equals the picture's size if the pin has every byte.
+	Offset uint32
+	// If this is not 0, the pin is busy. Wait this many milliseconds, and then send a request without `data`.
+	WaitMs uint32
+}
+
+func (b0 PictureProgress_builder) Build() *PictureProgress {
+	m0 := &PictureProgress{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Stored = b.Stored
+	x.xxx_hidden_Offset = b.Offset
+	x.xxx_hidden_WaitMs = b.WaitMs
 	return m0
 }
 
@@ -1805,7 +2146,7 @@ type Retire struct {
 
 func (x *Retire) Reset() {
 	*x = Retire{}
-	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[9]
+	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1817,7 +2158,7 @@ func (x *Retire) String() string {
 func (*Retire) ProtoMessage() {}
 
 func (x *Retire) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[9]
+	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1851,7 +2192,7 @@ type ChooseBackground struct {
 
 func (x *ChooseBackground) Reset() {
 	*x = ChooseBackground{}
-	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[10]
+	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1863,7 +2204,7 @@ func (x *ChooseBackground) String() string {
 func (*ChooseBackground) ProtoMessage() {}
 
 func (x *ChooseBackground) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[10]
+	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1909,7 +2250,7 @@ type Wipe struct {
 
 func (x *Wipe) Reset() {
 	*x = Wipe{}
-	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[11]
+	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1921,7 +2262,7 @@ func (x *Wipe) String() string {
 func (*Wipe) ProtoMessage() {}
 
 func (x *Wipe) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[11]
+	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1959,13 +2300,14 @@ type Info struct {
 	xxx_hidden_Steps          uint32                 `protobuf:"varint,10,opt,name=steps,proto3"`
 	xxx_hidden_BadFrames      uint32                 `protobuf:"varint,11,opt,name=bad_frames,json=badFrames,proto3"`
 	xxx_hidden_MayDrop        uint32                 `protobuf:"varint,12,opt,name=may_drop,json=mayDrop,proto3"`
+	xxx_hidden_PictureFormat  uint32                 `protobuf:"varint,13,opt,name=picture_format,json=pictureFormat,proto3"`
 	unknownFields             protoimpl.UnknownFields
 	sizeCache                 protoimpl.SizeCache
 }
 
 func (x *Info) Reset() {
 	*x = Info{}
-	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[12]
+	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1977,7 +2319,7 @@ func (x *Info) String() string {
 func (*Info) ProtoMessage() {}
 
 func (x *Info) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[12]
+	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2072,6 +2414,13 @@ func (x *Info) GetMayDrop() uint32 {
 	return 0
 }
 
+func (x *Info) GetPictureFormat() uint32 {
+	if x != nil {
+		return x.xxx_hidden_PictureFormat
+	}
+	return 0
+}
+
 func (x *Info) SetPin(v []byte) {
 	if v == nil {
 		v = []byte{}
@@ -2126,6 +2475,10 @@ func (x *Info) SetMayDrop(v uint32) {
 	x.xxx_hidden_MayDrop = v
 }
 
+func (x *Info) SetPictureFormat(v uint32) {
+	x.xxx_hidden_PictureFormat = v
+}
+
 type Info_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -2154,6 +2507,8 @@ type Info_builder struct {
 	BadFrames uint32
 	// The number of stored records that `MayDrop` has marked since boot.
 	MayDrop uint32
+	// The newest picture format that the pin can display, or 0 if it does not support `PutPicture`.
+	PictureFormat uint32
 }
 
 func (b0 Info_builder) Build() *Info {
@@ -2172,6 +2527,7 @@ func (b0 Info_builder) Build() *Info {
 	x.xxx_hidden_Steps = b.Steps
 	x.xxx_hidden_BadFrames = b.BadFrames
 	x.xxx_hidden_MayDrop = b.MayDrop
+	x.xxx_hidden_PictureFormat = b.PictureFormat
 	return m0
 }
 
@@ -2189,7 +2545,7 @@ type Statement struct {
 
 func (x *Statement) Reset() {
 	*x = Statement{}
-	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[13]
+	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2201,7 +2557,7 @@ func (x *Statement) String() string {
 func (*Statement) ProtoMessage() {}
 
 func (x *Statement) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[13]
+	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2297,7 +2653,7 @@ type Proof struct {
 
 func (x *Proof) Reset() {
 	*x = Proof{}
-	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[14]
+	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2309,7 +2665,7 @@ func (x *Proof) String() string {
 func (*Proof) ProtoMessage() {}
 
 func (x *Proof) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[14]
+	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2381,7 +2737,7 @@ type PressButton struct {
 
 func (x *PressButton) Reset() {
 	*x = PressButton{}
-	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[15]
+	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2393,7 +2749,7 @@ func (x *PressButton) String() string {
 func (*PressButton) ProtoMessage() {}
 
 func (x *PressButton) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[15]
+	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2441,7 +2797,7 @@ type Empty struct {
 
 func (x *Empty) Reset() {
 	*x = Empty{}
-	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[16]
+	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2453,7 +2809,7 @@ func (x *Empty) String() string {
 func (*Empty) ProtoMessage() {}
 
 func (x *Empty) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[16]
+	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2486,7 +2842,7 @@ type BackgroundChosen struct {
 
 func (x *BackgroundChosen) Reset() {
 	*x = BackgroundChosen{}
-	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[17]
+	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2498,7 +2854,7 @@ func (x *BackgroundChosen) String() string {
 func (*BackgroundChosen) ProtoMessage() {}
 
 func (x *BackgroundChosen) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[17]
+	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2545,7 +2901,7 @@ type Error struct {
 
 func (x *Error) Reset() {
 	*x = Error{}
-	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[18]
+	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2557,7 +2913,7 @@ func (x *Error) String() string {
 func (*Error) ProtoMessage() {}
 
 func (x *Error) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[18]
+	mi := &file_pinfold_pin_v1_pin_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2598,7 +2954,7 @@ var File_pinfold_pin_v1_pin_proto protoreflect.FileDescriptor
 
 const file_pinfold_pin_v1_pin_proto_rawDesc = "" +
 	"\n" +
-	"\x18pinfold/pin/v1/pin.proto\x12\x0epinfold.pin.v1\"\xcb\x04\n" +
+	"\x18pinfold/pin/v1/pin.proto\x12\x0epinfold.pin.v1\"\x8a\x05\n" +
 	"\x05ToPin\x12\x18\n" +
 	"\arequest\x18\x01 \x01(\rR\arequest\x12-\n" +
 	"\x05hello\x18\x02 \x01(\v2\x15.pinfold.pin.v1.HelloH\x00R\x05hello\x124\n" +
@@ -2611,8 +2967,10 @@ const file_pinfold_pin_v1_pin_proto_rawDesc = "" +
 	"\x04wipe\x18\t \x01(\v2\x14.pinfold.pin.v1.WipeH\x00R\x04wipe\x124\n" +
 	"\bmay_drop\x18\n" +
 	" \x01(\v2\x17.pinfold.pin.v1.MayDropH\x00R\amayDrop\x120\n" +
-	"\x06retire\x18\v \x01(\v2\x16.pinfold.pin.v1.RetireH\x00R\x06retireB\t\n" +
-	"\amessage\"\xb5\x03\n" +
+	"\x06retire\x18\v \x01(\v2\x16.pinfold.pin.v1.RetireH\x00R\x06retire\x12=\n" +
+	"\vput_picture\x18\f \x01(\v2\x1a.pinfold.pin.v1.PutPictureH\x00R\n" +
+	"putPictureB\t\n" +
+	"\amessage\"\x83\x04\n" +
 	"\aFromPin\x12\x18\n" +
 	"\arequest\x18\x01 \x01(\rR\arequest\x12*\n" +
 	"\x04info\x18\x02 \x01(\v2\x14.pinfold.pin.v1.InfoH\x00R\x04info\x129\n" +
@@ -2621,7 +2979,8 @@ const file_pinfold_pin_v1_pin_proto_rawDesc = "" +
 	"\fpress_button\x18\x05 \x01(\v2\x1b.pinfold.pin.v1.PressButtonH\x00R\vpressButton\x12-\n" +
 	"\x05empty\x18\x06 \x01(\v2\x15.pinfold.pin.v1.EmptyH\x00R\x05empty\x12O\n" +
 	"\x11background_chosen\x18\a \x01(\v2 .pinfold.pin.v1.BackgroundChosenH\x00R\x10backgroundChosen\x12-\n" +
-	"\x05error\x18\b \x01(\v2\x15.pinfold.pin.v1.ErrorH\x00R\x05errorB\t\n" +
+	"\x05error\x18\b \x01(\v2\x15.pinfold.pin.v1.ErrorH\x00R\x05error\x12L\n" +
+	"\x10picture_progress\x18\t \x01(\v2\x1f.pinfold.pin.v1.PictureProgressH\x00R\x0fpictureProgressB\t\n" +
 	"\amessage\"\a\n" +
 	"\x05Hello\"\x9a\x01\n" +
 	"\aSetTime\x12\x17\n" +
@@ -2637,7 +2996,7 @@ const file_pinfold_pin_v1_pin_proto_rawDesc = "" +
 	"\aMayDrop\x12\x18\n" +
 	"\arecords\x18\x01 \x03(\rR\arecords\"%\n" +
 	"\x05Prove\x12\x1c\n" +
-	"\tchallenge\x18\x01 \x01(\fR\tchallenge\"\xad\x04\n" +
+	"\tchallenge\x18\x01 \x01(\fR\tchallenge\"\x98\x05\n" +
 	"\aSetFace\x12\x18\n" +
 	"\afriends\x18\x01 \x01(\rR\afriends\x12+\n" +
 	"\x05medal\x18\x02 \x01(\x0e2\x15.pinfold.pin.v1.MedalR\x05medal\x12\x1e\n" +
@@ -2656,13 +3015,26 @@ const file_pinfold_pin_v1_pin_proto_rawDesc = "" +
 	"\tstep_goal\x18\v \x01(\rR\bstepGoal\x12'\n" +
 	"\x0fbackground_name\x18\f \x01(\tR\x0ebackgroundName\x120\n" +
 	"\x14next_background_name\x18\r \x01(\tR\x12nextBackgroundName\x124\n" +
-	"\x16friends_per_background\x18\x0e \x01(\rR\x14friendsPerBackground\"\b\n" +
+	"\x16friends_per_background\x18\x0e \x01(\rR\x14friendsPerBackground\x12!\n" +
+	"\fkeep_picture\x18\x0f \x01(\bR\vkeepPicture\x12!\n" +
+	"\fpack_waiting\x18\x10 \x01(\bR\vpackWaiting\x12#\n" +
+	"\roffer_waiting\x18\x11 \x01(\bR\fofferWaiting\"\\\n" +
+	"\n" +
+	"PutPicture\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\fR\x02id\x12\x12\n" +
+	"\x04size\x18\x02 \x01(\rR\x04size\x12\x16\n" +
+	"\x06offset\x18\x03 \x01(\rR\x06offset\x12\x12\n" +
+	"\x04data\x18\x04 \x01(\fR\x04data\"Z\n" +
+	"\x0fPictureProgress\x12\x16\n" +
+	"\x06stored\x18\x01 \x01(\bR\x06stored\x12\x16\n" +
+	"\x06offset\x18\x02 \x01(\rR\x06offset\x12\x17\n" +
+	"\await_ms\x18\x03 \x01(\rR\x06waitMs\"\b\n" +
 	"\x06Retire\"2\n" +
 	"\x10ChooseBackground\x12\x1e\n" +
 	"\n" +
 	"background\x18\x01 \x01(\tR\n" +
 	"background\"\x06\n" +
-	"\x04Wipe\"\xca\x02\n" +
+	"\x04Wipe\"\xf1\x02\n" +
 	"\x04Info\x12\x10\n" +
 	"\x03pin\x18\x01 \x01(\fR\x03pin\x12\x1d\n" +
 	"\n" +
@@ -2678,7 +3050,8 @@ const file_pinfold_pin_v1_pin_proto_rawDesc = "" +
 	" \x01(\rR\x05steps\x12\x1d\n" +
 	"\n" +
 	"bad_frames\x18\v \x01(\rR\tbadFrames\x12\x19\n" +
-	"\bmay_drop\x18\f \x01(\rR\amayDrop\"s\n" +
+	"\bmay_drop\x18\f \x01(\rR\amayDrop\x12%\n" +
+	"\x0epicture_format\x18\r \x01(\rR\rpictureFormat\"s\n" +
 	"\tStatement\x12\x16\n" +
 	"\x06record\x18\x01 \x01(\rR\x06record\x12\x1c\n" +
 	"\tstatement\x18\x02 \x01(\fR\tstatement\x12\x1c\n" +
@@ -2710,7 +3083,7 @@ const file_pinfold_pin_v1_pin_proto_rawDesc = "" +
 	"MEDAL_GOLD\x10\x03B$Z\"pinfold/proto/pinfold/pin/v1;pinv1b\x06proto3"
 
 var file_pinfold_pin_v1_pin_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_pinfold_pin_v1_pin_proto_msgTypes = make([]protoimpl.MessageInfo, 19)
+var file_pinfold_pin_v1_pin_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
 var file_pinfold_pin_v1_pin_proto_goTypes = []any{
 	(Fault)(0),               // 0: pinfold.pin.v1.Fault
 	(Medal)(0),               // 1: pinfold.pin.v1.Medal
@@ -2723,16 +3096,18 @@ var file_pinfold_pin_v1_pin_proto_goTypes = []any{
 	(*MayDrop)(nil),          // 8: pinfold.pin.v1.MayDrop
 	(*Prove)(nil),            // 9: pinfold.pin.v1.Prove
 	(*SetFace)(nil),          // 10: pinfold.pin.v1.SetFace
-	(*Retire)(nil),           // 11: pinfold.pin.v1.Retire
-	(*ChooseBackground)(nil), // 12: pinfold.pin.v1.ChooseBackground
-	(*Wipe)(nil),             // 13: pinfold.pin.v1.Wipe
-	(*Info)(nil),             // 14: pinfold.pin.v1.Info
-	(*Statement)(nil),        // 15: pinfold.pin.v1.Statement
-	(*Proof)(nil),            // 16: pinfold.pin.v1.Proof
-	(*PressButton)(nil),      // 17: pinfold.pin.v1.PressButton
-	(*Empty)(nil),            // 18: pinfold.pin.v1.Empty
-	(*BackgroundChosen)(nil), // 19: pinfold.pin.v1.BackgroundChosen
-	(*Error)(nil),            // 20: pinfold.pin.v1.Error
+	(*PutPicture)(nil),       // 11: pinfold.pin.v1.PutPicture
+	(*PictureProgress)(nil),  // 12: pinfold.pin.v1.PictureProgress
+	(*Retire)(nil),           // 13: pinfold.pin.v1.Retire
+	(*ChooseBackground)(nil), // 14: pinfold.pin.v1.ChooseBackground
+	(*Wipe)(nil),             // 15: pinfold.pin.v1.Wipe
+	(*Info)(nil),             // 16: pinfold.pin.v1.Info
+	(*Statement)(nil),        // 17: pinfold.pin.v1.Statement
+	(*Proof)(nil),            // 18: pinfold.pin.v1.Proof
+	(*PressButton)(nil),      // 19: pinfold.pin.v1.PressButton
+	(*Empty)(nil),            // 20: pinfold.pin.v1.Empty
+	(*BackgroundChosen)(nil), // 21: pinfold.pin.v1.BackgroundChosen
+	(*Error)(nil),            // 22: pinfold.pin.v1.Error
 }
 var file_pinfold_pin_v1_pin_proto_depIdxs = []int32{
 	4,  // 0: pinfold.pin.v1.ToPin.hello:type_name -> pinfold.pin.v1.Hello
@@ -2741,25 +3116,27 @@ var file_pinfold_pin_v1_pin_proto_depIdxs = []int32{
 	7,  // 3: pinfold.pin.v1.ToPin.acknowledge:type_name -> pinfold.pin.v1.Acknowledge
 	9,  // 4: pinfold.pin.v1.ToPin.prove:type_name -> pinfold.pin.v1.Prove
 	10, // 5: pinfold.pin.v1.ToPin.set_face:type_name -> pinfold.pin.v1.SetFace
-	12, // 6: pinfold.pin.v1.ToPin.choose_background:type_name -> pinfold.pin.v1.ChooseBackground
-	13, // 7: pinfold.pin.v1.ToPin.wipe:type_name -> pinfold.pin.v1.Wipe
+	14, // 6: pinfold.pin.v1.ToPin.choose_background:type_name -> pinfold.pin.v1.ChooseBackground
+	15, // 7: pinfold.pin.v1.ToPin.wipe:type_name -> pinfold.pin.v1.Wipe
 	8,  // 8: pinfold.pin.v1.ToPin.may_drop:type_name -> pinfold.pin.v1.MayDrop
-	11, // 9: pinfold.pin.v1.ToPin.retire:type_name -> pinfold.pin.v1.Retire
-	14, // 10: pinfold.pin.v1.FromPin.info:type_name -> pinfold.pin.v1.Info
-	15, // 11: pinfold.pin.v1.FromPin.statement:type_name -> pinfold.pin.v1.Statement
-	16, // 12: pinfold.pin.v1.FromPin.proof:type_name -> pinfold.pin.v1.Proof
-	17, // 13: pinfold.pin.v1.FromPin.press_button:type_name -> pinfold.pin.v1.PressButton
-	18, // 14: pinfold.pin.v1.FromPin.empty:type_name -> pinfold.pin.v1.Empty
-	19, // 15: pinfold.pin.v1.FromPin.background_chosen:type_name -> pinfold.pin.v1.BackgroundChosen
-	20, // 16: pinfold.pin.v1.FromPin.error:type_name -> pinfold.pin.v1.Error
-	1,  // 17: pinfold.pin.v1.SetFace.medal:type_name -> pinfold.pin.v1.Medal
-	1,  // 18: pinfold.pin.v1.SetFace.next_medal:type_name -> pinfold.pin.v1.Medal
-	0,  // 19: pinfold.pin.v1.Error.fault:type_name -> pinfold.pin.v1.Fault
-	20, // [20:20] is the sub-list for method output_type
-	20, // [20:20] is the sub-list for method input_type
-	20, // [20:20] is the sub-list for extension type_name
-	20, // [20:20] is the sub-list for extension extendee
-	0,  // [0:20] is the sub-list for field type_name
+	13, // 9: pinfold.pin.v1.ToPin.retire:type_name -> pinfold.pin.v1.Retire
+	11, // 10: pinfold.pin.v1.ToPin.put_picture:type_name -> pinfold.pin.v1.PutPicture
+	16, // 11: pinfold.pin.v1.FromPin.info:type_name -> pinfold.pin.v1.Info
+	17, // 12: pinfold.pin.v1.FromPin.statement:type_name -> pinfold.pin.v1.Statement
+	18, // 13: pinfold.pin.v1.FromPin.proof:type_name -> pinfold.pin.v1.Proof
+	19, // 14: pinfold.pin.v1.FromPin.press_button:type_name -> pinfold.pin.v1.PressButton
+	20, // 15: pinfold.pin.v1.FromPin.empty:type_name -> pinfold.pin.v1.Empty
+	21, // 16: pinfold.pin.v1.FromPin.background_chosen:type_name -> pinfold.pin.v1.BackgroundChosen
+	22, // 17: pinfold.pin.v1.FromPin.error:type_name -> pinfold.pin.v1.Error
+	12, // 18: pinfold.pin.v1.FromPin.picture_progress:type_name -> pinfold.pin.v1.PictureProgress
+	1,  // 19: pinfold.pin.v1.SetFace.medal:type_name -> pinfold.pin.v1.Medal
+	1,  // 20: pinfold.pin.v1.SetFace.next_medal:type_name -> pinfold.pin.v1.Medal
+	0,  // 21: pinfold.pin.v1.Error.fault:type_name -> pinfold.pin.v1.Fault
+	22, // [22:22] is the sub-list for method output_type
+	22, // [22:22] is the sub-list for method input_type
+	22, // [22:22] is the sub-list for extension type_name
+	22, // [22:22] is the sub-list for extension extendee
+	0,  // [0:22] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_pin_v1_pin_proto_init() }
@@ -2778,6 +3155,7 @@ func file_pinfold_pin_v1_pin_proto_init() {
 		(*toPin_Wipe)(nil),
 		(*toPin_MayDrop)(nil),
 		(*toPin_Retire)(nil),
+		(*toPin_PutPicture)(nil),
 	}
 	file_pinfold_pin_v1_pin_proto_msgTypes[1].OneofWrappers = []any{
 		(*fromPin_Info)(nil),
@@ -2787,6 +3165,7 @@ func file_pinfold_pin_v1_pin_proto_init() {
 		(*fromPin_Empty)(nil),
 		(*fromPin_BackgroundChosen)(nil),
 		(*fromPin_Error)(nil),
+		(*fromPin_PictureProgress)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -2794,7 +3173,7 @@ func file_pinfold_pin_v1_pin_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_pin_v1_pin_proto_rawDesc), len(file_pinfold_pin_v1_pin_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   19,
+			NumMessages:   21,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
