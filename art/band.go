@@ -1,5 +1,7 @@
 package art
 
+import "image"
+
 // These constants give the dimensions of the round display. Coordinates and lengths in this package are in units of a quarter pixel, and y
 // increases downwards.
 const (
@@ -35,6 +37,8 @@ func RGB(rgb uint32) Ink {
 type Band struct {
 	Pixels    []uint16 // RGB565 pixels in row-major order, Size per row
 	Top, Rows int      // Top is the display row at which the band starts, and Rows is the band's height
+
+	rgba *image.RGBA // replaces Pixels within DrawRGBA
 }
 
 // NewFrame returns a black [Band] that covers the whole display.

@@ -64,7 +64,11 @@ func (b *Band) paint(s *shape, p *paint) {
 		}
 		left, right := round(row)
 		for column := max(lo, left); column < min(hi, right); column++ {
-			if cover[column] != 0 {
+			switch {
+			case cover[column] == 0:
+			case b.rgba != nil:
+				b.rgba.SetRGBA(column, row, p.blendRGBA(b.rgba.RGBAAt(column, row), column, row, int(cover[column])))
+			default:
 				pixel := &b.Pixels[(row-b.Top)*Size+column]
 				*pixel = p.blend(*pixel, column, row, int(cover[column]))
 			}

@@ -1,4 +1,4 @@
-// Package enamel draws the enamel pins that wearers design and collect, as SVG images.
+// Package enamel draws the enamel pins that wearers design and collect, as SVG or raster images.
 //
 // A [Design] selects the parts of a wearer's pin, and [Design.SVG] draws it. [TeamSVG] draws a team's pin. The embedded file catalogue.json
 // defines every part, and web/lib/enamel.js draws the same pictures from that file. See docs/reference/designs.md.
@@ -7,7 +7,9 @@ package enamel
 import (
 	_ "embed"
 	"encoding/json"
+	"maps"
 	"slices"
+	"strings"
 	"sync"
 )
 
@@ -43,6 +45,23 @@ type part struct {
 	ID     string
 	Values map[string]string
 	Groups map[string][]layer
+}
+
+// merge combines a stack of parts into one.
+func merge(stack []part) part {
+	all := part{Values: map[string]string{}, Groups: map[string][]layer{}}
+	for _, p := range stack {
+		maps.Copy(all.Values, p.Values)
+		maps.Copy(all.Groups, p.Groups)
+	}
+	return all
+}
+
+func (p part) value(text string) string {
+	if name, ok := strings.CutPrefix(text, "$"); ok {
+		return p.Values[name]
+	}
+	return text
 }
 
 // A layer is a path, a group, the picture or the initials. A string that starts with "$" names a value or a gradient.

@@ -84,14 +84,20 @@ func pick(kind string, list []part, seed string) part {
 //
 // SVG takes missing parts from Default(""). To use a wearer's own defaults instead, call [Design.Complete] first.
 func (d Design) SVG(picture []byte) []byte {
-	c, image := parts(), dataURL(picture)
+	image := dataURL(picture)
+	return render(d.stack(image != ""), image, nil)
+}
+
+// stack returns the pin's parts in the order in which they are merged.
+func (d Design) stack(inset bool) []part {
+	c := parts()
 	stack := []part{c.Base}
 	for _, choice := range d.choices() {
 		stack = append(stack, choice.drawn(""))
 	}
 	stack = append(stack, find(c.Ribbons, d.Ribbon))
-	if image != "" {
+	if inset {
 		stack = append(stack, c.Inset)
 	}
-	return render(stack, image, nil)
+	return stack
 }

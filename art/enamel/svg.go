@@ -6,7 +6,6 @@ import (
 	"encoding/base64"
 	"fmt"
 	"html"
-	"maps"
 	"strconv"
 	"strings"
 )
@@ -22,11 +21,7 @@ type drawing struct {
 
 // render combines the parts and draws their group "pin".
 func render(stack []part, image string, letters []string) []byte {
-	d := drawing{part: part{Values: map[string]string{}, Groups: map[string][]layer{}}, image: image, letters: letters, defined: map[string]bool{}}
-	for _, p := range stack {
-		maps.Copy(d.Values, p.Values)
-		maps.Copy(d.Groups, p.Groups)
-	}
+	d := drawing{part: merge(stack), image: image, letters: letters, defined: map[string]bool{}}
 	d.draw(layer{Use: "pin"})
 	return fmt.Appendf(nil, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 100 100" fill="none" stroke-linejoin="round" stroke-linecap="round">`+
 		`<defs>%s</defs>%s</svg>`, d.defs.String(), d.body.String())
@@ -63,13 +58,6 @@ func (d *drawing) draw(l layer) {
 		}
 		d.body.WriteString("</g>")
 	}
-}
-
-func (d *drawing) value(text string) string {
-	if name, ok := strings.CutPrefix(text, "$"); ok {
-		return d.Values[name]
-	}
-	return text
 }
 
 // path returns the name and first attribute of an element that draws a path. The data of a named path is written only once.
