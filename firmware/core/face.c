@@ -6,6 +6,7 @@
 #include "bytes.h"
 #include "crc.h"
 #include "glyph.h"
+#include "marks.h"
 #include "title.h"
 
 #define VERSION 3u
@@ -124,8 +125,6 @@ static const struct ink track = {.colour = 0xFFFF, .alpha = 70};
 /* Lines that show the day's steps and nothing else that changes with them. */
 #define STEPS_Y 668
 #define BAR_Y 732
-#define STEPS_TOP_ROW 155u
-#define STEPS_END_ROW 188u
 
 /* A line of text being put together; what does not fit is left out. */
 struct line {
@@ -246,10 +245,11 @@ static void draw_notice(const struct band *band, const char *text) {
 	draw_text(band, text, DRAW_MIDDLE, 800, (struct text_style){height, 7, black});
 }
 
+static const char *const medals[] = {[FACE_NO_MEDAL] = "", [FACE_BRONZE] = "bronze", [FACE_SILVER] = "silver", [FACE_GOLD] = "gold"};
+
 /* next_unlock writes what comes next: the medal where it comes as soon as the background, or there is none left. False if
    nothing is known to come. */
 static bool next_unlock(struct line *line, const struct face *face) {
-	static const char *const medals[] = {[FACE_BRONZE] = "bronze", [FACE_SILVER] = "silver", [FACE_GOLD] = "gold"};
 	bool background = face->next_background[0] != '\0', medal = face->next_medal != FACE_NO_MEDAL;
 	if (medal && (!background || face->next_medal_friends <= face->next_background_friends)) {
 		add_number(line, face->next_medal_friends);
@@ -263,17 +263,26 @@ static bool next_unlock(struct line *line, const struct face *face) {
 	return medal || background;
 }
 
-/* draw_bottom says what the wearer should know most: what is wrong, what was lost, or what comes next. */
-static void draw_bottom(const struct band *band, const struct face_view *view) {
-	struct line line = {.size = 0};
+/* Draws the most urgent warning, and reports whether there is one. */
+static bool draw_warning(const struct band *band, const struct face_view *view) {
 	if (view->full) {
 		draw_notice(band, "full: to a phone!");
-		return;
+		return true;
 	}
 	if (view->dropped > 0) {
+		struct line line = {.size = 0};
 		add_number(&line, view->dropped);
 		add(&line, view->dropped == 1 ? " step report lost" : " step reports lost");
 		draw_notice(band, line.text);
+		return true;
+	}
+	return false;
+}
+
+/* draw_bottom says what the wearer should know most: what is wrong, what was lost, or what comes next. */
+static void draw_bottom(const struct band *band, const struct face_view *view) {
+	struct line line = {.size = 0};
+	if (draw_warning(band, view)) {
 		return;
 	}
 	if (!next_unlock(&line, &view->face)) {
@@ -306,8 +315,8 @@ static void draw_friends_beside(const struct band *band, const struct face *face
 	put_at(band, friends.text, (int16_t)(left + medal + width / 2), y, height, most, white);
 }
 
-static void draw_home(const struct band *band, const struct face_view *view) {
-	const struct face *face = &view->face;
+/* Draws the face's background. Returns its name if the firmware has no art for it, and otherwise an empty line. */
+static struct line draw_background(const struct band *band, const struct face *face) {
 	int sport = face_sport(face->background);
 	struct line title = {.size = 0};
 	if (sport >= 0) {
@@ -318,6 +327,12 @@ static void draw_home(const struct band *band, const struct face_view *view) {
 	} else {
 		draw_disc(band, DRAW_MIDDLE, DRAW_MIDDLE, DRAW_MIDDLE, night);
 	}
+	return title;
+}
+
+static void draw_home(const struct band *band, const struct face_view *view) {
+	const struct face *face = &view->face;
+	struct line title = draw_background(band, face);
 	draw_art(band, art_scrim.ops, art_scrim.size, (struct place)DRAW_EVERYWHERE);
 	draw_ring(band, face);
 	if (title.size > 0) {
@@ -329,6 +344,45 @@ static void draw_home(const struct band *band, const struct face_view *view) {
 	put(band, face->friends == 1 ? "friend" : "friends", 562, 48, 500, soft);
 	draw_steps(band, view);
 	draw_bottom(band, view);
+}
+
+static void draw_award(const struct band *band, const struct face_view *view) {
+	const struct face *face = &view->face;
+	const char *heading = "new background!";
+	struct line name = {.size = 0};
+	draw_background(band, face);
+	if (view->page == FACE_PAGE_MEDAL) {
+		heading = "new medal!";
+		add(&name, medals[face->medal]);
+		draw_medal(band, face->medal, (struct place){DRAW_MIDDLE, 350, 540});
+	} else if (face->background[0] != '\0') {
+		add_sport(&name, face->background, face->background_name);
+	} else {
+		add(&name, "see your phone");
+	}
+	struct ink banner = night;
+	banner.alpha = 225;
+	draw_box(band, DRAW_MIDDLE, 800, DRAW_WHOLE, 320, 0, banner);
+	draw_arc(band, DRAW_MIDDLE, DRAW_MIDDLE, DRAW_MIDDLE - RING_WIDTH / 2, RING_WIDTH, 0, DRAW_TURN, accent);
+	put(band, heading, 698, 48, 680, accent);
+	shorten(&name, 32, 540);
+	put(band, name.text, 790, 60, 540, white);
+}
+
+static void draw_page(const struct band *band, const struct face_view *view) {
+	switch (view->page) {
+	case FACE_PAGE_MEDAL:
+	case FACE_PAGE_BACKGROUND:
+		draw_award(band, view);
+		return;
+	case FACE_PAGE_COUNTERS:
+		draw_home(band, view);
+		break;
+	case FACE_PAGE_PICTURE:
+		draw_warning(band, view);
+		break;
+	}
+	marks_draw(band, view->pack_waiting, view->offer_waiting);
 }
 
 /* A scene takes the whole display: up to three lines of text and a colour, and perhaps digits to compare above them. */
@@ -376,6 +430,13 @@ static void draw_scene(const struct band *band, const struct scene *scene, int p
 	}
 }
 
+static const char *const instructions[] = {
+	[PROMPT_SINGLE_PRESS] = "press the button",
+	[PROMPT_WAIT] = "wait a moment",
+	[PROMPT_FIRST_PRESS] = "press the button",
+	[PROMPT_SECOND_PRESS] = "press again",
+};
+
 /* scene_of says what has the whole display, and how many pins it shows held; false = nothing has, and it shows the face. */
 static bool scene_of(const struct face_view *view, struct scene *scene, int *pins) {
 	const struct ink blue = DRAW_RGB(0x16304E), green = DRAW_RGB(0x0C4030), red = DRAW_RGB(0x4A1418);
@@ -384,12 +445,14 @@ static bool scene_of(const struct face_view *view, struct scene *scene, int *pin
 		*scene = (struct scene){red, warning, {"memory fails", "take the pin", "to the help desk"}, NULL};
 		return true;
 	}
+	bool again = view->step == PROMPT_SECOND_PRESS;
 	switch (view->prompt) {
 	case PHONE_PROVE:
-		*scene = (struct scene){blue, accent, {"if your phone", "shows the same,", "press the button"}, view->digits};
+		*scene = (struct scene){blue, again ? white : accent, {"if your phone", "shows the same,", instructions[view->step]}, view->digits};
 		return true;
 	case PHONE_WIPE:
-		*scene = (struct scene){red, warning, {"erase all?", "press the button", "to start anew"}, NULL};
+		*scene = (struct scene){red, again ? white : warning, {"erase all?", instructions[view->step]}, NULL};
+		scene->lines[2] = view->step == PROMPT_WAIT ? NULL : "to start anew";
 		return true;
 	case PHONE_NOTHING:
 		break;
@@ -424,64 +487,22 @@ static bool scene_of(const struct face_view *view, struct scene *scene, int *pin
 	return false;
 }
 
+bool face_has_scene(const struct face_view *view) {
+	struct scene scene;
+	int pins;
+	return scene_of(view, &scene, &pins);
+}
+
 void face_draw(const struct face_view *view, const struct band *band) {
 	struct scene scene;
 	int pins;
-	draw_clear(band);
+	if (view->page != FACE_PAGE_PICTURE) {
+		draw_clear(band);
+	}
 	if (scene_of(view, &scene, &pins)) {
 		draw_scene(band, &scene, pins);
 	} else {
-		draw_home(band, view);
+		draw_page(band, view);
 	}
 	draw_rim(band);
-}
-
-/* ---- the screen */
-
-void screen_init(struct screen *screen) {
-	memset(screen, 0, sizeof *screen);
-	face_view_init(&screen->drawn);
-	screen_redraw(screen);
-}
-
-void screen_redraw(struct screen *screen) {
-	memset(screen->known, 0, sizeof screen->known);
-	screen->next = 0;
-	screen->end = SCREEN_BANDS;
-}
-
-/* steps_apart reports whether two views differ in nothing but the day's steps. */
-static bool steps_apart(const struct face_view *a, const struct face_view *b) {
-	struct face_view same;
-	memcpy(&same, a, sizeof same);
-	same.steps = b->steps;
-	return memcmp(&same, b, sizeof same) == 0;
-}
-
-bool screen_done(const struct screen *screen, const struct face_view *view) {
-	return screen->next == screen->end && memcmp(&screen->drawn, view, sizeof *view) == 0;
-}
-
-bool screen_step(struct screen *screen, const struct face_view *view, uint16_t *top) {
-	bool fresh = screen->next == 0 && screen->end == SCREEN_BANDS;
-	if (screen->next == screen->end) {
-		if (memcmp(&screen->drawn, view, sizeof *view) == 0) {
-			return false;
-		}
-		bool steps = steps_apart(&screen->drawn, view);
-		screen->next = (uint8_t)(steps ? STEPS_TOP_ROW / SCREEN_ROWS : 0);
-		screen->end = (uint8_t)(steps ? (STEPS_END_ROW + SCREEN_ROWS - 1) / SCREEN_ROWS : SCREEN_BANDS);
-		fresh = true;
-	}
-	if (fresh) {
-		memcpy(&screen->drawn, view, sizeof *view);
-	}
-	uint8_t i = screen->next++;
-	*top = (uint16_t)(i * SCREEN_ROWS);
-	face_draw(&screen->drawn, &(struct band){.pixels = screen->pixels, .top = (int16_t)*top, .rows = SCREEN_ROWS});
-	uint32_t crc = crc32(screen->pixels, sizeof screen->pixels);
-	bool differs = !screen->known[i] || screen->crc[i] != crc;
-	screen->crc[i] = crc;
-	screen->known[i] = true;
-	return differs;
 }

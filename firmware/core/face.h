@@ -56,49 +56,45 @@ bool face_printable(const char *text);
 /* Returns the number of the sport's picture in art_sports, or -1 if the text is no sport that has one. */
 int face_sport(const char *sport);
 
+/* What is drawn unless a scene takes over. */
+enum face_page {
+	FACE_PAGE_COUNTERS,
+	FACE_PAGE_MEDAL,      /* announces face.medal */
+	FACE_PAGE_BACKGROUND, /* announces face.background */
+	FACE_PAGE_PICTURE,
+};
+
+struct stored_picture;
+
 /* All that decides the picture. Fill it with face_view_of, so that two that look the same are the same bytes. */
 struct face_view {
 	struct face face;
 	enum tap_state tap;
 	enum phone_prompt prompt;
+	enum prompt_step step;
 	char digits[STATEMENT_DIGITS + 1]; /* of PHONE_PROVE; else empty */
 	uint32_t steps;      /* to be shown */
 	uint32_t dropped;    /* step reports that were lost */
 	bool clock_set;
 	bool full;           /* no tap fits the store */
 	bool broken;         /* the flash does not work */
+	bool pack_waiting, offer_waiting;
+	enum face_page page;
+	const struct stored_picture *picture; /* of FACE_PAGE_PICTURE; else NULL */
+	uint8_t picture_id[8];                /* tells pictures apart, because the store reuses the pointer */
 };
 
 /* Makes a view of nothing: everything 0, the padding too. */
 void face_view_init(struct face_view *view);
 
-/* Draws the view's part in the band: clears it first, and smooths the rim at last. */
+/* Reports whether a tap, a prompt, retirement or a flash failure takes over the display. */
+bool face_has_scene(const struct face_view *view);
+
+/* Draws the view's part in the band. For FACE_PAGE_PICTURE, the band must already contain the decoded picture. */
 void face_draw(const struct face_view *view, const struct band *band);
 
-#define SCREEN_ROWS 20u /* of a band; a whole frame does not fit the RAM */
-#define SCREEN_BANDS (DRAW_SIZE / SCREEN_ROWS)
-
-/* The picture as it is on the display, and the one being drawn, band after band. */
-struct screen {
-	struct face_view drawn; /* the view of the picture, finished or not */
-	uint8_t next, end;      /* bands still to be drawn of it */
-	uint32_t crc[SCREEN_BANDS];
-	bool known[SCREEN_BANDS]; /* the display shows what crc says */
-	uint16_t pixels[SCREEN_ROWS * DRAW_SIZE];
-};
-
-/* Begins with a display that shows nothing known. */
-void screen_init(struct screen *screen);
-
-/* Draws everything again, whatever the display shows. */
-void screen_redraw(struct screen *screen);
-
-/* Draws the next band that can differ from what the display shows. True if it does: then send screen->pixels as
-   SCREEN_ROWS lines from line *top. A picture that was begun is finished before a new view is taken, so what is seen is
-   never half of each for long. */
-bool screen_step(struct screen *screen, const struct face_view *view, uint16_t *top);
-
-/* Whether the display shows the view. */
-bool screen_done(const struct screen *screen, const struct face_view *view);
+/* The rows that change with the day's steps. */
+#define FACE_STEPS_TOP_ROW 155u
+#define FACE_STEPS_END_ROW 188u
 
 #endif

@@ -18,6 +18,7 @@ _Static_assert(pinfold_pin_v1_ToPin_size <= PHONE_IN_MAX, "a request fits a fram
 _Static_assert(pinfold_pin_v1_FromPin_size <= PHONE_OUT_MAX, "an answer fits a frame");
 _Static_assert(sizeof((pinfold_pin_v1_Acknowledge *)0)->records / sizeof(uint32_t) == PHONE_FETCH_MAX, "pin.options agree");
 _Static_assert(sizeof((pinfold_pin_v1_MayDrop *)0)->records / sizeof(uint32_t) == PHONE_FETCH_MAX, "pin.options agree");
+_Static_assert(sizeof((pinfold_pin_v1_PutPicture *)0)->id == PICTURE_ID_SIZE, "pin.options agree");
 
 void phone_init(struct phone *phone, struct phone_port port) {
 	memset(phone, 0, sizeof *phone);
@@ -71,6 +72,7 @@ static bool stands(const struct phone *phone, uint32_t now_ms) {
 /* tell lets the phone know that the pin waits for a press now. */
 static void tell(struct phone *phone) {
 	phone->press_request = phone->prompt_request;
+	phone->press.twice = phone->confirm.step != PROMPT_SINGLE_PRESS;
 	memcpy(phone->press.digits, phone->digits, sizeof phone->digits);
 }
 
@@ -124,7 +126,12 @@ static void follow_peer(struct phone *phone) {
 
 bool phone_press(struct phone *phone, uint32_t now_ms) {
 	expire(phone, now_ms);
-	if (!phone->settled || !stands(phone, now_ms)) {
+	bool visible = phone->prompt != PHONE_NOTHING && phone->shown != PHONE_NOTHING;
+	if (!visible && phone->port.has_picture(phone->port.ctx)) {
+		confirm_browse(&phone->confirm, now_ms);
+		return false;
+	}
+	if (!confirm_press(&phone->confirm, phone->settled && stands(phone, now_ms), now_ms)) {
 		return false;
 	}
 	bool prove = phone->prompt == PHONE_PROVE;
@@ -159,6 +166,10 @@ static void send(struct phone *phone, const pinfold_pin_v1_FromPin *message) {
 static bool flush(struct phone *phone) {
 	phone->out_sent += hal_phone_write(phone->out + phone->out_sent, phone->out_size - phone->out_sent);
 	return phone->out_sent == phone->out_size;
+}
+
+bool phone_sending(const struct phone *phone) {
+	return phone->fetch_left > 0 || phone->out_sent < phone->out_size;
 }
 
 static void send_error(struct phone *phone, uint32_t request, pinfold_pin_v1_Fault fault) {
@@ -277,6 +288,7 @@ static void replace(struct phone *phone) {
 	}
 	phone->press_request = 0;
 	clear(phone);
+	confirm_begin(&phone->confirm, phone->port.has_picture(phone->port.ctx));
 }
 
 static void ask_wipe(struct phone *phone, uint32_t request, uint32_t now_ms) {
@@ -368,6 +380,26 @@ static pinfold_pin_v1_Fault do_request(struct phone *phone, const pinfold_pin_v1
 	return good ? pinfold_pin_v1_Fault_FAULT_UNSPECIFIED : pinfold_pin_v1_Fault_FAULT_MALFORMED;
 }
 
+static void put_picture(struct phone *phone, uint32_t request, const pinfold_pin_v1_PutPicture *put) {
+	struct picture_chunk chunk = {
+		.id = put->id, .size = put->size, .offset = put->offset, .data = put->data.bytes, .data_size = put->data.size};
+	struct picture_progress progress;
+	enum picture_result result = phone->port.put_picture(phone->port.ctx, &chunk, &progress);
+	if (result != PICTURE_OK) {
+		bool flash = result == PICTURE_FLASH_FAILED;
+		send_error(phone, request, flash ? pinfold_pin_v1_Fault_FAULT_FLASH : pinfold_pin_v1_Fault_FAULT_MALFORMED);
+		return;
+	}
+	pinfold_pin_v1_FromPin m = pinfold_pin_v1_FromPin_init_zero;
+	m.request = request;
+	m.which_message = FROM(picture_progress);
+	m.message.picture_progress.stored = progress.stored;
+	m.message.picture_progress.offset = progress.offset;
+	m.message.picture_progress.wait_ms = progress.wait_ms;
+	send(phone, &m);
+	flush(phone); /* this request ends the round, and the phone waits for the response before it sends more */
+}
+
 static void answer(struct phone *phone, const pinfold_pin_v1_ToPin *m, uint32_t now_ms) {
 	switch (m->which_message) {
 	case TO(fetch): {
@@ -386,6 +418,9 @@ static void answer(struct phone *phone, const pinfold_pin_v1_ToPin *m, uint32_t 
 		return;
 	case TO(wipe):
 		ask_wipe(phone, m->request, now_ms);
+		return;
+	case TO(put_picture):
+		put_picture(phone, m->request, &m->message.put_picture);
 		return;
 	case TO(choose_background): {
 		pinfold_pin_v1_FromPin out = pinfold_pin_v1_FromPin_init_zero;
@@ -423,7 +458,8 @@ static int receive(struct phone *phone, const uint8_t *bytes, size_t size, uint3
 	if (works(phone)) {
 		answer(phone, &m, now_ms);
 		bool searches = m.which_message == TO(acknowledge) || m.which_message == TO(may_drop); /* each of the records, in the flash */
-		return searches ? TURNS : 1;
+		bool may_erase = m.which_message == TO(put_picture);
+		return searches || may_erase ? TURNS : 1;
 	}
 	send_error(phone, m.request, pinfold_pin_v1_Fault_FAULT_FLASH);
 	return 1;
@@ -435,6 +471,7 @@ void phone_poll(struct phone *phone, uint32_t now_ms) {
 	follow_peer(phone);
 	expire(phone, now_ms);
 	settle(phone, now_ms);
+	confirm_poll(&phone->confirm, now_ms);
 	for (int turn = 0; turn < TURNS && flush(phone);) {
 		uint8_t byte;
 		if (phone->fetch_left > 0) {

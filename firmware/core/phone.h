@@ -9,8 +9,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "confirm.h"
 #include "frame.h"
 #include "hal.h"
+#include "picture_store.h"
 #include "pin.pb.h"
 #include "prompt.h"
 #include "statement.h"
@@ -22,10 +24,6 @@
 
 /* How long a press of the button is waited for. */
 #define PHONE_PROMPT_MS 60000u
-
-/* How long the display must have shown what a press means before one counts: a finger that is on its way was meant for what
-   was shown before. */
-#define PHONE_SETTLE_MS 1000u
 
 /* At most so many statements answer one Fetch. */
 #define PHONE_FETCH_MAX 32u
@@ -41,6 +39,8 @@ struct phone_port {
 	/* Take over what the phone tells. False if a value is not allowed; then nothing is taken over. */
 	bool (*set_time)(void *ctx, uint32_t now_ms, const pinfold_pin_v1_SetTime *time);
 	bool (*set_face)(void *ctx, const pinfold_pin_v1_SetFace *face);
+	bool (*has_picture)(void *ctx);
+	enum picture_result (*put_picture)(void *ctx, const struct picture_chunk *chunk, struct picture_progress *progress);
 	/* Takes the pin out of service, until the next face. */
 	void (*retire)(void *ctx);
 	/* Displays the sport's background and returns the one that is then displayed. */
@@ -70,6 +70,7 @@ struct phone {
 	uint8_t challenge[STATEMENT_CHALLENGE_SIZE]; /* of PHONE_PROVE */
 	char digits[STATEMENT_DIGITS + 1];           /* and its digits, for the display; else empty */
 	struct hal_phone asker;                      /* the phone that asked; a press for its Prove approves it */
+	struct confirm confirm;
 
 	/* What the display shows. */
 	enum phone_prompt shown;
@@ -94,11 +95,14 @@ void phone_init(struct phone *phone, struct phone_port port);
 /* Does one round: sends what the link takes, and answers what has come. */
 void phone_poll(struct phone *phone, uint32_t now_ms);
 
+/* Reports whether a response, such as the statements of a Fetch, is still being sent. */
+bool phone_sending(const struct phone *phone);
+
 /* Says which prompt and digits the display shows; it is late by the time that a picture takes. */
 void phone_shown(struct phone *phone, enum phone_prompt shown, const char digits[STATEMENT_DIGITS + 1], uint32_t now_ms);
 
 /* Takes a press of the button, and does at once what was asked for: the answer waits for the link, the wearer does not. False if
-   the phone link was not waiting for one. */
+   the press confirmed nothing. */
 bool phone_press(struct phone *phone, uint32_t now_ms);
 
 /* Says that the pin has begun, maybe as another: the phone is told, and what the one before it proved is forgotten. */

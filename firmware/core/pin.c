@@ -83,6 +83,7 @@ static bool begin(struct pin *pin, uint32_t now_ms) {
 							.put_peer_half = tap_put_peer};
 	tap_init(&pin->tap, port, seed, pin->link, now_ms);
 	pin_forget(seed, sizeof seed);
+	picture_store_mount(&pin->pictures, pin->id);
 	return true;
 }
 
@@ -144,6 +145,9 @@ static void load_face(struct pin *pin) {
 	uint8_t saved[FACE_SAVED_SIZE], names[FACE_NAMES_SIZE];
 	face_load(&pin->face, saved, store_get_state(&pin->store, STATE_FACE, saved, sizeof saved));
 	face_load_names(&pin->face, names, store_get_state(&pin->store, STATE_NAMES, names, sizeof names));
+	if (pin->face.retired) {
+		picture_store_remove(&pin->pictures); /* a power cut may have interrupted the removal */
+	}
 }
 
 static void save_face(struct pin *pin, uint32_t now_ms) {
@@ -182,6 +186,7 @@ static void forget(struct pin *pin) {
 	tally_init(&pin->tally);
 	tally_init(&pin->unreported);
 	memset(&pin->face, 0, sizeof pin->face);
+	memset(&pin->display, 0, sizeof pin->display);
 	today_init(&pin->today);
 	pin->steps_dirty = false;
 	pin->face_dirty = false;
@@ -221,6 +226,29 @@ static uint32_t steps_today(struct pin *pin, uint32_t now_ms) {
 	return today_steps(&pin->today, &pin->zone, slot_of(pin, now_ms));
 }
 
+static const struct stored_picture *current_picture(const struct pin *pin) {
+	return pin->ready ? picture_store_current(&pin->pictures) : NULL;
+}
+
+/* Reports whether work on the picture flash could delay a tap or its delivery. During TAP_FRIENDS, the other pin may still need this
+   pin's half. All three states time out, even if the pins stay together. */
+static bool pictures_must_wait(const struct pin *pin) {
+	enum tap_state tap = pin->ready ? tap_state(&pin->tap) : TAP_IDLE;
+	return tap == TAP_SEARCHING || tap == TAP_WAITING || tap == TAP_FRIENDS || phone_sending(&pin->phone);
+}
+
+static bool phone_has_picture(void *ctx) {
+	return current_picture(ctx) != NULL;
+}
+
+static enum picture_result phone_put_picture(void *ctx, const struct picture_chunk *chunk, struct picture_progress *progress) {
+	struct pin *pin = ctx;
+	if (pin->face.retired) {
+		return PICTURE_MALFORMED;
+	}
+	return picture_store_put(&pin->pictures, chunk, pictures_must_wait(pin), progress);
+}
+
 static bool phone_works(void *ctx) {
 	const struct pin *pin = ctx;
 	return pin->ready && !pin->store.broken;
@@ -239,6 +267,7 @@ static void phone_info(void *ctx, uint32_t now_ms, pinfold_pin_v1_Info *info) {
 	info->full = store_room(&pin->store) < 2;
 	info->counter = store_next_counter(&pin->store) - 1; /* of none left, 0, the last there was */
 	info->steps = steps_today(pin, now_ms);
+	info->picture_format = picture_store_format(&pin->pictures);
 }
 
 static bool phone_set_time(void *ctx, uint32_t now_ms, const pinfold_pin_v1_SetTime *m) {
@@ -279,6 +308,7 @@ static const char *phone_choose(void *ctx, const char *sport) {
 		put_text(face.background_name, "");
 		take_face(pin, &face);
 	}
+	display_show_counters(&pin->display, DISPLAY_COUNTERS_MS);
 	return pin->face.background;
 }
 
@@ -303,7 +333,13 @@ static bool phone_set_face(void *ctx, const pinfold_pin_v1_SetFace *m) {
 	face.steps = m->steps;
 	face.day = m->day;
 	face.step_goal = m->step_goal;
+	display_find_awards(&pin->display, &pin->face, &face);
 	take_face(pin, &face);
+	pin->display.pack_waiting = m->pack_waiting;
+	pin->display.offer_waiting = m->offer_waiting;
+	if (!m->keep_picture) {
+		picture_store_remove(&pin->pictures);
+	}
 	return true;
 }
 
@@ -317,6 +353,7 @@ static void phone_retire(void *ctx) {
 	}
 	pin->face.retired = true;
 	pin->face_dirty = true;
+	picture_store_remove(&pin->pictures);
 	tap_cancel(&pin->tap, now_ms);
 	if (now_ms - pin->retired_ms >= PIN_SAVE_MS) {
 		save_face(pin, now_ms);
@@ -366,10 +403,13 @@ void pin_init(struct pin *pin, enum half_link link) {
 												.info = phone_info,
 												.set_time = phone_set_time,
 												.set_face = phone_set_face,
+												.has_picture = phone_has_picture,
+												.put_picture = phone_put_picture,
 												.retire = phone_retire,
 												.choose = phone_choose,
 												.prove = phone_prove,
 												.wipe = phone_wipe});
+	picture_store_init(&pin->pictures, hal_picture_flash(), now_ms);
 	screen_init(&pin->screen);
 	pin->steps_saved_ms = now_ms - PIN_SAVE_MS;
 	pin->today_saved_ms = now_ms - PIN_SAVE_MS;
@@ -453,7 +493,14 @@ static void meet(struct pin *pin, uint32_t now_ms) {
 
 /* press gives a press of the button to whoever waits for one. */
 static void press(struct pin *pin, uint32_t now_ms) {
-	if (!phone_press(&pin->phone, now_ms) && pin->ready) {
+	if (phone_press(&pin->phone, now_ms) || !pin->ready) {
+		return;
+	}
+	bool cancels = true;
+	if (current_picture(pin) != NULL) {
+		cancels = pin->phone.prompt == PHONE_NOTHING && display_press(&pin->display, now_ms);
+	}
+	if (cancels) {
 		tap_cancel(&pin->tap, now_ms);
 	}
 }
@@ -470,6 +517,7 @@ static void view(struct pin *pin, struct face_view *view, uint32_t now_ms) {
 	view->clock_set = slot != 0;
 	view->tap = pin->ready ? tap_state(&pin->tap) : TAP_IDLE;
 	view->prompt = pin->phone.prompt;
+	view->step = view->prompt == PHONE_NOTHING ? PROMPT_SINGLE_PRESS : pin->phone.confirm.step;
 	memcpy(view->digits, pin->phone.digits, sizeof view->digits);
 	view->broken = !pin->ready || pin->store.broken;
 	view->dropped = pin->ready ? store_dropped(&pin->store) - pin->seen_dropped : 0;
@@ -483,13 +531,20 @@ static void show(struct pin *pin, uint32_t now_ms) {
 		screen_redraw(&pin->screen);
 	}
 	view(pin, &now, now_ms);
+	display_choose(&pin->display, &now, current_picture(pin), now_ms);
 	if (screen_step(&pin->screen, &now, &top)) {
 		hal_display_band(top, SCREEN_ROWS, pin->screen.pixels);
+	}
+	if (pin->screen.unreadable) {
+		display_show_counters(&pin->display, DISPLAY_RETRY_MS);
 	}
 	if (pin->screen.next == pin->screen.end) {
 		const struct face_view *drawn = &pin->screen.drawn;
 		/* Not now_ms: a flash erase may have blocked this round, and the wearer saw nothing new in that time. */
-		phone_shown(&pin->phone, drawn->broken ? PHONE_NOTHING : drawn->prompt, drawn->digits, hal_millis());
+		uint32_t shown_ms = hal_millis();
+		phone_shown(&pin->phone, drawn->broken ? PHONE_NOTHING : drawn->prompt, drawn->digits, shown_ms);
+		confirm_shown(&pin->phone.confirm, drawn->step, shown_ms);
+		display_shown(&pin->display, drawn, shown_ms);
 	}
 }
 
@@ -528,5 +583,6 @@ void pin_poll(struct pin *pin) {
 		tell_phone(pin);
 	}
 	phone_poll(&pin->phone, now_ms);
+	picture_store_poll(&pin->pictures, now_ms, pictures_must_wait(pin));
 	show(pin, now_ms);
 }

@@ -6,15 +6,18 @@
 #include <stdint.h>
 
 #include "clock.h"
+#include "display.h"
 #include "face.h"
 #include "phone.h"
+#include "picture_store.h"
+#include "screen.h"
 #include "statement.h"
 #include "steps.h"
 #include "store.h"
 #include "tap.h"
 #include "today.h"
 
-#define PIN_FIRMWARE "0.1.0"
+#define PIN_FIRMWARE "0.2.0"
 
 /* Step reports are made of at most so many slots at once, and then of one each so often. A clock that is set all the time
    closes more, whose steps are lost: else it would wear out the flash and push out older reports. */
@@ -42,6 +45,8 @@ struct pin {
 	struct today today;
 	struct phone phone;
 	struct face face;
+	struct picture_store pictures;
+	struct display display;
 	struct screen screen;
 
 	bool steps_dirty, face_dirty, names_dirty; /* not saved yet */

@@ -137,7 +137,8 @@ typedef PB_BYTES_ARRAY_T(448) pinfold_pin_v1_PutPicture_data_t;
  then follow each `PictureProgress`. The pin shows its previous picture until it has verified the new one.
 
  A request for another picture abandons the transfer in progress. If the complete picture is malformed or does not
- match its id, the pin discards it and responds with `FAULT_MALFORMED`. */
+ match its id, the pin discards it and responds with `FAULT_MALFORMED`. A retired pin, or one that does not support
+ pictures, responds to every `PutPicture` with that fault. */
 typedef struct _pinfold_pin_v1_PutPicture {
     /* The first 8 bytes of the picture's SHA-256. */
     pb_byte_t id[8];
@@ -162,9 +163,9 @@ typedef struct _pinfold_pin_v1_PictureProgress {
 /* Retire tells the pin that it was retired or that its wearer was erased, so the gateway accepts no more of its
  statements.
 
- After `Retire`, the pin displays that it is retired, and stops tapping and counting steps. The pin stays in this
- retired state, even across restarts, until it receives `SetFace`. A retired pin still accepts `Fetch` and `Wipe`
- requests. */
+ After `Retire`, the pin displays that it is retired, deletes its picture, and stops tapping and counting steps. The
+ pin stays in this retired state, even across restarts, until it receives `SetFace`. A retired pin still accepts
+ `Fetch` and `Wipe` requests. */
 typedef struct _pinfold_pin_v1_Retire {
     char dummy_field;
 } pinfold_pin_v1_Retire;
@@ -278,6 +279,9 @@ typedef struct _pinfold_pin_v1_PressButton {
  shows six digits derived from the challenge that it sent. The wearer checks that the phone and the pin show the
  same digits. */
     char digits[7];
+    /* Whether the wearer must press the button twice, about two seconds apart. A pin with a picture requires this,
+ because a single press may be meant to show its counters. */
+    bool twice;
 } pinfold_pin_v1_PressButton;
 
 /* Empty is the response to `Fetch` if there are no records to return. */
@@ -381,7 +385,7 @@ extern "C" {
 #define pinfold_pin_v1_Info_init_default         {{0}, {0}, 0, 0, 0, 0, "", 0, 0, 0, 0, 0, 0}
 #define pinfold_pin_v1_Statement_init_default    {0, {0, {0}}, {0}, 0}
 #define pinfold_pin_v1_Proof_init_default        {{0}, {0}}
-#define pinfold_pin_v1_PressButton_init_default  {""}
+#define pinfold_pin_v1_PressButton_init_default  {"", 0}
 #define pinfold_pin_v1_Empty_init_default        {0}
 #define pinfold_pin_v1_BackgroundChosen_init_default {""}
 #define pinfold_pin_v1_Error_init_default        {_pinfold_pin_v1_Fault_MIN}
@@ -402,7 +406,7 @@ extern "C" {
 #define pinfold_pin_v1_Info_init_zero            {{0}, {0}, 0, 0, 0, 0, "", 0, 0, 0, 0, 0, 0}
 #define pinfold_pin_v1_Statement_init_zero       {0, {0, {0}}, {0}, 0}
 #define pinfold_pin_v1_Proof_init_zero           {{0}, {0}}
-#define pinfold_pin_v1_PressButton_init_zero     {""}
+#define pinfold_pin_v1_PressButton_init_zero     {"", 0}
 #define pinfold_pin_v1_Empty_init_zero           {0}
 #define pinfold_pin_v1_BackgroundChosen_init_zero {""}
 #define pinfold_pin_v1_Error_init_zero           {_pinfold_pin_v1_Fault_MIN}
@@ -474,6 +478,7 @@ extern "C" {
 #define pinfold_pin_v1_Proof_statement_tag       1
 #define pinfold_pin_v1_Proof_signature_tag       2
 #define pinfold_pin_v1_PressButton_digits_tag    1
+#define pinfold_pin_v1_PressButton_twice_tag     2
 #define pinfold_pin_v1_BackgroundChosen_background_tag 1
 #define pinfold_pin_v1_Error_fault_tag           1
 #define pinfold_pin_v1_FromPin_request_tag       1
@@ -652,7 +657,8 @@ X(a, STATIC,   SINGULAR, FIXED_LENGTH_BYTES, signature,         2)
 #define pinfold_pin_v1_Proof_DEFAULT NULL
 
 #define pinfold_pin_v1_PressButton_FIELDLIST(X, a) \
-X(a, STATIC,   SINGULAR, STRING,   digits,            1)
+X(a, STATIC,   SINGULAR, STRING,   digits,            1) \
+X(a, STATIC,   SINGULAR, BOOL,     twice,             2)
 #define pinfold_pin_v1_PressButton_CALLBACK NULL
 #define pinfold_pin_v1_PressButton_DEFAULT NULL
 
@@ -728,7 +734,7 @@ extern const pb_msgdesc_t pinfold_pin_v1_Error_msg;
 #define pinfold_pin_v1_Info_size                 134
 #define pinfold_pin_v1_MayDrop_size              192
 #define pinfold_pin_v1_PictureProgress_size      14
-#define pinfold_pin_v1_PressButton_size          8
+#define pinfold_pin_v1_PressButton_size          10
 #define pinfold_pin_v1_Proof_size                120
 #define pinfold_pin_v1_Prove_size                34
 #define pinfold_pin_v1_PutPicture_size           473

@@ -15,6 +15,7 @@
 #include "crc.h"
 #include "face.h"
 #include "random.h"
+#include "screen.h"
 
 struct golden {
 	const char *name;
@@ -52,6 +53,10 @@ static void copy(struct face_view *to, const struct face_view *from) {
 	to->clock_set = from->clock_set;
 	to->full = from->full;
 	to->broken = from->broken;
+	to->step = from->step;
+	to->page = from->page;
+	to->pack_waiting = from->pack_waiting;
+	to->offer_waiting = from->offer_waiting;
 }
 
 /* paint draws the view through a screen, as the pin does. */

@@ -1933,7 +1933,8 @@ func (b0 SetFace_builder) Build() *SetFace {
 // then follow each `PictureProgress`. The pin shows its previous picture until it has verified the new one.
 //
 // A request for another picture abandons the transfer in progress. If the complete picture is malformed or does not
-// match its id, the pin discards it and responds with `FAULT_MALFORMED`.
+// match its id, the pin discards it and responds with `FAULT_MALFORMED`. A retired pin, or one that does not support
+// pictures, responds to every `PutPicture` with that fault.
 type PutPicture struct {
 	state             protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Id     []byte                 `protobuf:"bytes,1,opt,name=id,proto3"`
@@ -2135,9 +2136,9 @@ func (b0 PictureProgress_builder) Build() *PictureProgress {
 // Retire tells the pin that it was retired or that its wearer was erased, so the gateway accepts no more of its
 // statements.
 //
-// After `Retire`, the pin displays that it is retired, and stops tapping and counting steps. The pin stays in this
-// retired state, even across restarts, until it receives `SetFace`. A retired pin still accepts `Fetch` and `Wipe`
-// requests.
+// After `Retire`, the pin displays that it is retired, deletes its picture, and stops tapping and counting steps. The
+// pin stays in this retired state, even across restarts, until it receives `SetFace`. A retired pin still accepts
+// `Fetch` and `Wipe` requests.
 type Retire struct {
 	state         protoimpl.MessageState `protogen:"opaque.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -2731,6 +2732,7 @@ func (b0 Proof_builder) Build() *Proof {
 type PressButton struct {
 	state             protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Digits string                 `protobuf:"bytes,1,opt,name=digits,proto3"`
+	xxx_hidden_Twice  bool                   `protobuf:"varint,2,opt,name=twice,proto3"`
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
 }
@@ -2767,8 +2769,19 @@ func (x *PressButton) GetDigits() string {
 	return ""
 }
 
+func (x *PressButton) GetTwice() bool {
+	if x != nil {
+		return x.xxx_hidden_Twice
+	}
+	return false
+}
+
 func (x *PressButton) SetDigits(v string) {
 	x.xxx_hidden_Digits = v
+}
+
+func (x *PressButton) SetTwice(v bool) {
+	x.xxx_hidden_Twice = v
 }
 
 type PressButton_builder struct {
@@ -2778,6 +2791,9 @@ type PressButton_builder struct {
 	// shows six digits derived from the challenge that it sent. The wearer checks that the phone and the pin show the
 	// same digits.
 	Digits string
+	// Whether the wearer must press the button twice, about two seconds apart. A pin with a picture requires this,
+	// because a single press may be meant to show its counters.
+	Twice bool
 }
 
 func (b0 PressButton_builder) Build() *PressButton {
@@ -2785,6 +2801,7 @@ func (b0 PressButton_builder) Build() *PressButton {
 	b, x := &b0, m0
 	_, _ = b, x
 	x.xxx_hidden_Digits = b.Digits
+	x.xxx_hidden_Twice = b.Twice
 	return m0
 }
 
@@ -3059,9 +3076,10 @@ const file_pinfold_pin_v1_pin_proto_rawDesc = "" +
 	"\x04more\x18\x04 \x01(\bR\x04more\"C\n" +
 	"\x05Proof\x12\x1c\n" +
 	"\tstatement\x18\x01 \x01(\fR\tstatement\x12\x1c\n" +
-	"\tsignature\x18\x02 \x01(\fR\tsignature\"%\n" +
+	"\tsignature\x18\x02 \x01(\fR\tsignature\";\n" +
 	"\vPressButton\x12\x16\n" +
-	"\x06digits\x18\x01 \x01(\tR\x06digits\"\a\n" +
+	"\x06digits\x18\x01 \x01(\tR\x06digits\x12\x14\n" +
+	"\x05twice\x18\x02 \x01(\bR\x05twice\"\a\n" +
 	"\x05Empty\"2\n" +
 	"\x10BackgroundChosen\x12\x1e\n" +
 	"\n" +
