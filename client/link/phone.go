@@ -63,6 +63,9 @@ type Phone struct {
 	mu      sync.Mutex
 	last    uint32 // request
 	waiting map[uint32]chan *pinv1.FromPin
+
+	deliveries int           // Fetch and Acknowledge requests in flight, guarded by mu
+	delivered  chan struct{} // closed when deliveries drops to 0
 }
 
 // NewPhone returns a Phone that takes ownership of conn and starts reading from it. Call [Phone.Close] to close the connection.
@@ -269,6 +272,7 @@ func TimeOf(t time.Time) *pinv1.SetTime {
 //
 // Fetch returns at most max statements, and never more than [MaxFetch]. The pin treats a max of 0 as 1. An empty result is not an error.
 func (p *Phone) Fetch(ctx context.Context, max, after uint32) ([]*pinv1.Statement, error) {
+	defer p.pausePicture()()
 	c, err := p.ask(ctx, pinv1.ToPin_builder{Fetch: pinv1.Fetch_builder{Max: max, After: after}.Build()})
 	if err != nil {
 		return nil, err
@@ -298,6 +302,7 @@ func (p *Phone) Fetch(ctx context.Context, max, after uint32) ([]*pinv1.Statemen
 // results of [Phone.Fetch]. Acknowledge a statement only after a gateway has stored or permanently refused it. The pin cannot check this,
 // so a statement that is acknowledged too early is lost.
 func (p *Phone) Acknowledge(ctx context.Context, records ...uint32) (*pinv1.Info, error) {
+	defer p.pausePicture()()
 	return p.info(ctx, pinv1.ToPin_builder{Acknowledge: pinv1.Acknowledge_builder{Records: records}.Build()})
 }
 

@@ -56,6 +56,12 @@ type Pin struct {
 	Times   []*pinv1.SetTime // SetTime requests received, in order
 	Faces   []*pinv1.SetFace // SetFace requests received, in order
 
+	Picture      []byte // stored picture, or nil; see [WithPictures]
+	PictureBytes int    // total length of the data in all PutPicture requests received
+
+	pictureFormat uint32
+	transfer      transfer
+
 	memory *bufconn.Listener // replaces the socket if not nil
 
 	conn    net.Conn // nil = no phone is there
@@ -189,6 +195,7 @@ func (p *Pin) Info() *pinv1.Info {
 	id, key := p.Key.ID(), p.Key.Key()
 	return pinv1.Info_builder{
 		Pin: id[:], PublicKey: key[:], ClockSet: p.Clock, Records: uint32(len(p.Held)), MayDrop: uint32(len(p.MayDrop)), Firmware: "soft",
+		PictureFormat: p.pictureFormat,
 	}.Build()
 }
 
@@ -219,6 +226,8 @@ func (p *Pin) receive(m *pinv1.ToPin) {
 		p.Times = append(p.Times, m.GetSetTime())
 	case m.HasSetFace():
 		p.Faces = append(p.Faces, m.GetSetFace())
+	case m.HasPutPicture():
+		p.PictureBytes += len(m.GetPutPicture().GetData())
 	}
 	if p.Bend == nil || !p.Bend(p, m) {
 		p.answer(m)
@@ -232,6 +241,9 @@ func (p *Pin) answer(m *pinv1.ToPin) {
 		return
 	case m.HasProve():
 		p.ask(m.GetRequest(), m.GetProve().GetChallenge())
+		return
+	case m.HasPutPicture() && p.pictureFormat > 0:
+		p.putPicture(m.GetRequest(), m.GetPutPicture())
 		return
 	case m.HasAcknowledge():
 		acknowledged := m.GetAcknowledge().GetRecords()
@@ -247,6 +259,9 @@ func (p *Pin) answer(m *pinv1.ToPin) {
 		p.Clock = true
 	case m.HasSetFace():
 		p.Retired = false
+		if !m.GetSetFace().GetKeepPicture() {
+			p.Picture, p.transfer = nil, transfer{}
+		}
 	case m.HasRetire() && !p.Old:
 		p.Retired = true
 	case m.HasHello():
@@ -331,10 +346,11 @@ func (p *Pin) Replace(challenge client.Challenge) {
 	p.Fault(p.request, pinv1.Fault_FAULT_REPLACED)
 }
 
-// Restart simulates a reboot during which the connection stays open. The pin keeps its key and stored statements. It clears its clock, its
-// MayDrop list, any pending challenge and its last proof. The pin then sends its status to the phone. The caller must hold the pin's lock
-// (see [Seen.Change]).
+// Restart simulates a reboot during which the connection stays open. The pin keeps its key, statements and picture. It clears its clock,
+// its MayDrop list, any pending challenge or partial picture, and its last proof. The pin then sends its status to the phone. The caller
+// must hold the pin's lock (see [Seen.Change]).
 func (p *Pin) Restart() {
+	p.transfer = transfer{}
 	p.Clock, p.MayDrop, p.Waits, p.proved = false, nil, client.Challenge{}, client.Challenge{}
 	p.Announce()
 }
@@ -342,6 +358,7 @@ func (p *Pin) Restart() {
 // Exchange simulates swapping the pin for a different one. The new pin signs with key and has no stored statements. The phone is not
 // notified. The caller must hold the pin's lock (see [Seen.Change]).
 func (p *Pin) Exchange(key *client.Pin) {
+	p.Picture, p.transfer = nil, transfer{}
 	p.Key, p.Held, p.last, p.MayDrop, p.Waits, p.proved = key, nil, 0, nil, client.Challenge{}, client.Challenge{}
 }
 
