@@ -172,6 +172,7 @@ $(BUILD)/released/%/board.elf: $(BUILD)/released/%/source $(call objects,m4,$(CO
 # What a test takes beside its own file and the library.
 TEST_SOURCES_phone := test/fake_hal.c
 TEST_SOURCES_pin := test/fake_hal.c
+TEST_SOURCES_picture_cuts := test/fake_hal.c test/no_pictures.c
 TEST_SOURCES_hostile := test/fake_hal.c
 TEST_SOURCES_lives := test/fake_hal.c test/no_pictures.c
 TEST_SOURCES_bond := test/fake_hal.c test/no_pictures.c
