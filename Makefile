@@ -376,7 +376,7 @@ pins: ## Build the firmware, and open a page with two emulated pins beside the d
 firmware-test: firmware-units firmware-fuzz firmware-smoke firmware-e2e ## Run the next four targets
 
 firmware-units: firmware ## Run the unit tests under sanitizers, the power-cut tests, and C against Go
-	$(FIRMWARE) test art-test cpin-test
+	$(FIRMWARE) test art-test cpin-test draw-cost
 
 firmware-fuzz: ## Fuzz C against Go (FUZZTIME)
 	$(FIRMWARE) cpin-fuzz art-fuzz FUZZTIME=$(FUZZTIME)

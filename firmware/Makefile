@@ -17,7 +17,7 @@ OBJCOPY_M4 ?= arm-none-eabi-objcopy
 .DEFAULT_GOAL := native
 .DELETE_ON_ERROR:
 .SECONDARY:
-.PHONY: native m4 test lives-long size reproducible proto faces clean
+.PHONY: native m4 test lives-long size reproducible proto faces draw-cost clean
 
 -include core.mk steps.mk art.mk cppcheck.mk
 
@@ -173,6 +173,9 @@ $(BUILD)/released/%/board.elf: $(BUILD)/released/%/source $(call objects,m4,$(CO
 TEST_SOURCES_phone := test/fake_hal.c
 TEST_SOURCES_pin := test/fake_hal.c
 TEST_SOURCES_picture_cuts := test/fake_hal.c test/no_pictures.c
+TEST_SOURCES_display := test/fake_hal.c
+TEST_SOURCES_button := test/fake_hal.c test/no_pictures.c
+TEST_SOURCES_picture_link := test/fake_hal.c test/no_pictures.c
 TEST_SOURCES_hostile := test/fake_hal.c
 TEST_SOURCES_lives := test/fake_hal.c test/no_pictures.c
 TEST_SOURCES_bond := test/fake_hal.c test/no_pictures.c
@@ -198,6 +201,12 @@ $(BUILD)/test/test_%: test/test_%.c test/fake_hal.c test/no_pictures.c $(BUILD)/
 faces: $(BUILD)/test/test_face ## pictures of the face, to look at, as build/faces/*.ppm
 	@mkdir -p $(BUILD)/faces
 	$< $(BUILD)/faces
+
+$(BUILD)/m4/draw_cost.elf: $(call objects,m4,test/draw_cost.c) $(filter-out %/main/mps2.o,$(M4_OBJECTS)) hal/mps2/mps2.ld
+	$(Q)$(CC_M4) $(M4) -nostartfiles -T hal/mps2/mps2.ld -Wl,--gc-sections $(filter %.o,$^) -o $@
+
+draw-cost: $(BUILD)/m4/draw_cost.elf ## count the instructions that a frame takes under QEMU, and check their limit
+	go test -v -count 1 -tags firmware ./test/drawcost
 
 # ---- generated code
 

@@ -359,6 +359,7 @@ static void draw_award(const struct band *band, const struct face_view *view) {
 		add_sport(&name, face->background, face->background_name);
 	} else {
 		add(&name, "see your phone");
+		put(band, "?", 370, 300, DRAW_WHOLE, accent);
 	}
 	struct ink banner = night;
 	banner.alpha = 225;
@@ -496,7 +497,7 @@ bool face_has_scene(const struct face_view *view) {
 void face_draw(const struct face_view *view, const struct band *band) {
 	struct scene scene;
 	int pins;
-	if (view->page != FACE_PAGE_PICTURE) {
+	if (view->picture == NULL) {
 		draw_clear(band);
 	}
 	if (scene_of(view, &scene, &pins)) {

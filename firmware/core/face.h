@@ -90,7 +90,7 @@ void face_view_init(struct face_view *view);
 /* Reports whether a tap, a prompt, retirement or a flash failure takes over the display. */
 bool face_has_scene(const struct face_view *view);
 
-/* Draws the view's part in the band. For FACE_PAGE_PICTURE, the band must already contain the decoded picture. */
+/* Draws the view's part in the band. If the view has a picture, the band must already contain its pixels. */
 void face_draw(const struct face_view *view, const struct band *band);
 
 /* The rows that change with the day's steps. */
