@@ -126,6 +126,8 @@ var callable = map[string]string{
 	"gateway.v1.ScanService/DismissScan":         "SESSION",
 	"gateway.v1.ScanService/ListScans":           "SESSION",
 
+	"gateway.v1.ParticipantService/GetWornPicture": "SESSION",
+
 	"gateway.v1.CollectionService/GetDesign":  "SESSION",
 	"gateway.v1.CollectionService/SetDesign":  "SESSION",
 	"gateway.v1.CollectionService/GetAlbum":   "SESSION",

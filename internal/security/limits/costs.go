@@ -6,17 +6,18 @@ import "time"
 type cost int
 
 const (
-	read   cost = iota // what a view answers
-	write              // many facts or records in one call
-	act                // what a person does by hand, and the log keeps
-	open               // the way to a token: who calls has none yet, and is known by address
-	dear               // reads facts out of the log, signs: takes its turn
-	watch              // lasts for hours
-	look               // at the wall, as long: anybody may
-	scan               // reveals the owner of a badge
-	export             // reads the whole log
-	upload             // streams one picture or list to the gateway
-	email              // sends mail to an address that anyone can name
+	read    cost = iota // what a view answers
+	write               // many facts or records in one call
+	act                 // what a person does by hand, and the log keeps
+	open                // the way to a token: who calls has none yet, and is known by address
+	dear                // reads facts out of the log, signs: takes its turn
+	watch               // lasts for hours
+	look                // at the wall, as long: anybody may
+	scan                // reveals the owner of a badge
+	export              // reads the whole log
+	upload              // streams one picture or list to the gateway
+	email               // sends mail to an address that anyone can name
+	picture             // may draw a picture for a wearable
 	costs
 )
 
@@ -59,6 +60,8 @@ var classes = [costs]class{
 	upload: {name: "upload", every: 100 * time.Millisecond, burst: 1000, atOnce: 8, all: 64},
 	// A few people behind one address ask for a sign-in link at a time. Each request can use the organiser's mail quota.
 	email: {name: "email", every: 10 * time.Second, burst: 30, atOnce: 8},
+	// A phone calls once after each change of design, so this matches act. The handler limits how many pictures it draws at once.
+	picture: {name: "picture", every: time.Second, burst: 100, atOnce: 4},
 }
 
 // A stream ends if its client leaves a message unread for this long. Until then it holds its place in its class. A watch can resume
@@ -226,6 +229,8 @@ var methods = map[string]cost{
 	"/pinfold.gateway.v1.ParticipantService/WearCopy":     act,
 	"/pinfold.gateway.v1.ParticipantService/MarkForTrade": act,
 	"/pinfold.gateway.v1.ParticipantService/AllowTrading": act,
+
+	"/pinfold.gateway.v1.ParticipantService/GetWornPicture": picture,
 
 	scans + "SaveScan":    scan,
 	scans + "DismissScan": act,

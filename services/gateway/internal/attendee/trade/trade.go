@@ -5,10 +5,12 @@ package trade
 import (
 	"context"
 	"crypto/rand"
+	"runtime"
 
 	"google.golang.org/grpc/codes"
 
 	"pinfold/internal/domain/fact"
+	"pinfold/internal/platform/idle"
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/storage/view"
@@ -17,6 +19,7 @@ import (
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
 	"pinfold/services/gateway"
+	"pinfold/services/gateway/internal/attendee/pictures"
 	"pinfold/services/gateway/internal/core"
 	"pinfold/services/gateway/internal/core/editions"
 	"pinfold/services/gateway/internal/core/rpcerr"
@@ -28,11 +31,16 @@ type Handler struct {
 	gatewayv1.UnsafeParticipantServiceServer
 	*core.App
 	pauses pauses
+
+	pictures     *pictures.Cache
+	pictureReads *idle.Queue // lets taps go first when a change of branding makes every phone call
 }
 
 // New returns a Handler, which follows the offers that the hub reads.
 func New(app *core.App) *Handler {
 	h := &Handler{App: app, pauses: newPauses(app.Now)}
+	h.pictures = pictures.NewCache(pictures.Draw, max(1, runtime.GOMAXPROCS(0)/cpusPerDrawing))
+	h.pictureReads = idle.NewQueue(pictureReadsPerCPU)
 	app.Hub.OnFact = h.pauses.observe
 	return h
 }

@@ -6,12 +6,15 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"pinfold/internal/domain/fact"
 	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
+	"pinfold/internal/storage/view"
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/restrictionstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	stepsv1 "pinfold/proto/pinfold/steps/v1"
+	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/core/profile"
 	"pinfold/services/gateway/internal/core/watch"
 )
@@ -183,10 +186,14 @@ func (r *reading) games(ctx context.Context) error {
 
 func (r *reading) brand(context.Context) error {
 	version, err := r.brandVersion.of(r.Brand.Event())
-	if err == nil && r.differs("brand", version) {
-		r.update.SetBrand(&gatewayv1.BrandChange{})
+	if err != nil || !r.differs("brand", version) {
+		return err
 	}
-	return err
+	r.update.SetBrand(&gatewayv1.BrandChange{})
+	return r.Runner.Query(func(_ fact.Seq, state view.Reader) error {
+		r.seq = max(r.seq, uint64(gateway.LastAdoption(state))) // the look includes the rules, and the fold may be ahead of the hub
+		return nil
+	})
 }
 
 func (r *reading) account(ctx context.Context) error {

@@ -14,6 +14,7 @@ func (r *reading) editions(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	r.seq = max(r.seq, uint64(catalogue.Adopted)) // the rewards service may be ahead of the hub
 	if editions := catalogue.Describe(false); r.differs("editions", messageDigest(editions)) {
 		r.update.SetEditions(editions)
 	}

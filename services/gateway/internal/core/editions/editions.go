@@ -64,6 +64,14 @@ func (s *Source) Current(ctx context.Context) (*Catalogue, error) {
 	return s.Read(ctx, 0)
 }
 
+// At is like [Source.Current], but the rules reflect minSeq even if this gateway has not read that far.
+func (s *Source) At(ctx context.Context, minSeq fact.Seq) (*Catalogue, error) {
+	if s.Hub.Position() >= minSeq {
+		return s.Current(ctx)
+	}
+	return s.Read(ctx, minSeq)
+}
+
 // Read returns the catalogue with its counts at minSeq or later.
 func (s *Source) Read(ctx context.Context, minSeq fact.Seq) (*Catalogue, error) {
 	return s.read(ctx, minSeq, s.Vault.Ready)
