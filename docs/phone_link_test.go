@@ -48,7 +48,7 @@ func TestLinkFrame(t *testing.T) {
 	}
 }
 
-// TestLinkFace checks that the page maps every field of SetFace to an existing field of Face.
+// TestLinkFace checks that the page maps every field of SetFace to an existing field of Face, or lists it as a flag.
 func TestLinkFace(t *testing.T) {
 	_, table, _ := strings.Cut(readText(t, phoneLinkPage), "| SetFace | Face |\n|---|---|\n")
 	table, _, _ = strings.Cut(table, "\n\n")
@@ -71,6 +71,11 @@ func TestLinkFace(t *testing.T) {
 				t.Errorf("%s of %s: there is no such field", to[1], path)
 			}
 		}
+	}
+	_, flags, _ := strings.Cut(readText(t, phoneLinkPage), "| Flag | Set it |\n|---|---|\n")
+	flags, _, _ = strings.Cut(flags, "\n\n")
+	for line := range strings.Lines(flags) {
+		found[strings.Trim(name.FindString(line), "`")] = true
 	}
 	for i := range set.Fields().Len() {
 		if field := string(set.Fields().Get(i).Name()); !found[field] {

@@ -34,15 +34,19 @@ type contact struct {
 	greet    atomic.Bool   // the gateway is to be asked for its epoch, though there is nothing to deliver
 
 	heardAt time.Time // the gateways' time of the last answer to a delivery
+
+	hasPictures bool // the pin supports PutPicture
+	cache       *displayCache
+	lastFace    *pinv1.SetFace
 }
 
 // connect serves one connection to the pin, until it ends.
-func (c Config) connect(ctx context.Context, clock *clock, failures *failures) error {
+func (c Config) connect(ctx context.Context, clock *clock, failures *failures, cache *displayCache) error {
 	conn, err := c.Connect(ctx)
 	if err != nil {
 		return err
 	}
-	p := &contact{Config: c, link: link.NewPhone(conn), clock: clock, failures: failures, more: make(chan struct{}, 1)}
+	p := &contact{Config: c, link: link.NewPhone(conn), clock: clock, failures: failures, cache: cache, more: make(chan struct{}, 1)}
 	defer p.link.Close()
 	p.greet.Store(true)
 	info, err := p.link.Hello(ctx)
@@ -80,6 +84,7 @@ func (p *contact) meet(info *pinv1.Info) error {
 	if p.key.PinID() != p.pin {
 		return fmt.Errorf("the pin reports id %v, which does not match its key %x", p.pin, p.key)
 	}
+	p.hasPictures = info.GetPictureFormat() >= 1
 	if !p.failures.lasts(failedLink) {
 		p.Logger.Info("connected to the pin", "pin", p.pin, "firmware", info.GetFirmware(), "statements", info.GetRecords())
 	}
@@ -104,8 +109,8 @@ func (p *contact) setClock(ctx context.Context) error {
 	return nil
 }
 
-func (p *contact) serve(ctx context.Context) error {
-	group, ctx := errgroup.WithContext(ctx)
+func (p *contact) serve(parent context.Context) error {
+	group, ctx := errgroup.WithContext(parent)
 	group.Go(func() error { return p.listen(ctx) })
 	group.Go(func() error { return p.keepTime(ctx) })
 	group.Go(func() error {
@@ -115,10 +120,14 @@ func (p *contact) serve(ctx context.Context) error {
 		if err := p.makeReady(ctx); err != nil {
 			return err
 		}
-		group.Go(func() error { return p.showFaces(ctx) })
+		group.Go(func() error { return p.keepDisplay(ctx) })
 		return p.carry(ctx)
 	})
-	return group.Wait()
+	err := group.Wait()
+	if errors.Is(err, errSessionEnded) {
+		p.clearMarks(parent)
+	}
+	return err
 }
 
 // listen takes what the pin says by itself, also while the gateway is away or the button is waited for.

@@ -11,8 +11,8 @@ import (
 	pinv1 "pinfold/proto/pinfold/pin/v1"
 )
 
-// showFaces tells the pin what to show, as often as that changes.
-func (p *contact) showFaces(ctx context.Context) error {
+// watchFaces calls show with each face from the gateway.
+func (p *contact) watchFaces(ctx context.Context, show func(*gatewayv1.Face) error) error {
 	var epoch uint32 // of the log when the gateway was last asked behind a face
 	for face, err := range p.session.Watch(ctx, 0) {
 		if ended := p.hasEnded(err); ended != nil {
@@ -32,17 +32,22 @@ func (p *contact) showFaces(ctx context.Context) error {
 			p.greetAgain()
 		}
 		p.inZone(face.GetZone())
-		err := p.same(p.link.SetFace(ctx, faceOf(face)))
-		if needsBond(err) {
-			return err
-		}
-		if _, ok := errors.AsType[*link.FaultError](err); ok || errors.Is(err, link.ErrTooLarge) { // what the pin holds is delivered all the same
-			p.Logger.Warn("the pin rejected the face", "error", err)
-		} else if err != nil {
+		if err := show(face); err != nil {
 			return err
 		}
 	}
 	return ctx.Err()
+}
+
+// setFace sends a face. It only logs a rejection, so that delivery continues.
+func (p *contact) setFace(ctx context.Context, face *pinv1.SetFace) error {
+	p.lastFace = face
+	err := p.same(p.link.SetFace(ctx, face))
+	if _, ok := errors.AsType[*link.FaultError](err); ok && !needsBond(err) || errors.Is(err, link.ErrTooLarge) {
+		p.Logger.Warn("the pin rejected the face", "error", err)
+		return nil
+	}
+	return err
 }
 
 // faceOf is the gateway's face in the words of the phone link.

@@ -8,6 +8,8 @@ const (
 	failedFace     = "face"
 	failedDelivery = "delivery"
 	failedPress    = "press"
+	failedUpdates  = "updates"
+	failedPicture  = "picture"
 )
 
 // failures counts what goes wrong again and again, so that it is said at once, and then each time that it has come twice as often: a

@@ -106,13 +106,15 @@ func (p *contact) begun(ctx context.Context) (*client.Begun, error) {
 	return &begun, p.memory.begin(begun, p.now().Add(begun.Lasts))
 }
 
+var errSessionEnded = errors.New("the session has ended")
+
 // hasEnded returns nil unless a call failed because these Games have no such session any more. Then it forgets the session, and
 // the error that it returns ends the link: the pin is met anew, and asked for a press.
 func (p *contact) hasEnded(err error) error {
 	switch client.ReasonOf(err) {
 	case gatewayv1.Reason_REASON_SESSION_ENDED, gatewayv1.Reason_REASON_NOT_ALLOWED: // it is of other Games, as after a demonstration
 		p.Logger.Warn("the session has ended: press the button to open a new one", "pin", p.pin, "error", err)
-		return errors.Join(errors.New("the session has ended"), p.memory.forgetSession())
+		return errors.Join(errSessionEnded, p.memory.forgetSession())
 	}
 	return nil
 }
@@ -125,7 +127,9 @@ func (p *contact) prove(ctx context.Context, challenge client.Challenge) (client
 			return fmt.Errorf("the pin shows %.6q, but this phone's challenge is %s: do not press "+
 				"its button; is another phone connected to it?", shown.GetDigits(), digits)
 		}
-		if p.Press != nil {
+		if shown.GetTwice() && p.PressTwice != nil {
+			p.PressTwice(p.pin, digits)
+		} else if p.Press != nil {
 			p.Press(p.pin, digits)
 		}
 		return nil

@@ -1,5 +1,5 @@
 // Package phone implements everything that a phone does for a hardware pin. It pairs a new pin, opens a session for the wearer and delivers
-// the pin's statements to a gateway. It also sends the pin the time, the time zone and the face.
+// the pin's statements to a gateway. It also sends the pin the time, the time zone, the face and the picture of what its wearer wears.
 //
 // Fill in a [Config] and call [Run]. The command `pinfold bridge` is a wrapper around this package. To write another implementation, follow
 // the steps in docs/reference/phone-link.md.
@@ -42,6 +42,12 @@ type Config struct {
 	// Press, if not nil, is called when the pin is waiting for a button press. The digits argument is the sign-in's six-digit confirmation
 	// code. The callback should display the code, and tell the wearer to press the button only if the pin shows the same code.
 	Press func(pin client.PinID, digits string)
+	// PressTwice, if not nil, is called instead of Press if the pin has a picture. The wearer must then press the button, wait two seconds
+	// and press it again. The pin's display also asks for the second press.
+	PressTwice func(pin client.PinID, digits string)
+	// Pictured, if not nil, is called with true when the pin has stored the picture of what its wearer wears. It is called with false when
+	// that picture has changed, and when the connection ends. It is never called if the pin or the gateway does not support pictures.
+	Pictured func(upToDate bool)
 	// Logger receives the phone's log messages. If it is nil, they are discarded.
 	Logger *slog.Logger
 
@@ -103,10 +109,10 @@ func Run(ctx context.Context, c Config) error {
 		c.up = func() time.Duration { return c.Now().Sub(began) }
 	}
 	c.Poll, c.TimeEvery = orElse(c.Poll, defaultPoll), orElse(c.TimeEvery, defaultTimeEvery)
-	clock, failures := newClock(c.up), newFailures()
+	clock, failures, cache := newClock(c.up), newFailures(), &displayCache{}
 	for retries := 0; ; retries++ {
 		began := time.Now()
-		err := c.connect(ctx, clock, failures)
+		err := c.connect(ctx, clock, failures, cache)
 		if ctx.Err() != nil {
 			return nil //nolint:nilerr // it was asked to end, which is why the link did
 		}

@@ -272,6 +272,9 @@ func (p *phone) prove(challenge []byte) (*pinv1.Proof, error) {
 			return nil, fmt.Errorf("do not press the button: the pin shows %q, those of this phone's challenge are %s", shown, own)
 		}
 		log.Printf("press the pin's button if it shows %s", own)
+		if m.GetPressButton().GetTwice() {
+			log.Print("then wait two seconds, and press it again")
+		}
 		m, err = p.answer(70 * time.Second)
 	}
 	if err != nil {

@@ -65,5 +65,9 @@ func (c *BridgeCommand) phone(s *cmdutil.Env) (phone.Config, error) {
 		Press: func(pin client.PinID, digits string) {
 			fmt.Fprintf(s.Stderr, "Press the button of pin %v, if it shows %s %s.\n", pin, digits[:3], digits[3:])
 		},
+		PressTwice: func(pin client.PinID, digits string) {
+			fmt.Fprintf(s.Stderr, "Press the button of pin %v, if it shows %s %s. Wait two seconds, then press it again.\n",
+				pin, digits[:3], digits[3:])
+		},
 	}, nil
 }
