@@ -209,7 +209,8 @@ static void test_picture_replaced_mid_frame(void **state) {
 	rig_wait(&rig, RIG_FRAME_MS / 3); /* verification takes about as long as a frame */
 	draw_half_a_frame();
 	upload_finish(&upload, &rig);
-	rig_wait(&rig, RIG_FRAME_MS - 20);
+	assert_memory_equal(rig.pin.screen.drawn.picture_id, upload.hash, PICTURE_ID_SIZE);
+	rig_wait(&rig, RIG_FRAME_MS);
 	assert_true(shows_picture());
 }
 

@@ -221,6 +221,16 @@ static void test_transfer_beside_a_silent_pin(void **state) {
 	assert_true(rig.board.millis > TAP_TIMEOUT_MS);
 }
 
+static void test_transfer_waits_for_a_missing_half(void **state) {
+	(void)state;
+	rig.board.peers[0] = NULL;
+	rig.board.near = other.board.near = true;
+	rig_rounds(&rig, &other, 200);
+	assert_int_equal(tap_state(&rig.pin.tap), TAP_WAITING);
+	upload_finish(&upload, &rig);
+	assert_true(rig.board.millis > TAP_TIMEOUT_MS);
+}
+
 static void test_fetch_pauses_erasing(void **state) {
 	(void)state;
 	time_tap(false);
@@ -252,6 +262,7 @@ int main(void) {
 		cmocka_unit_test_setup(test_one_request_per_round, setup),
 		cmocka_unit_test_setup(test_transfer_does_not_delay_a_tap, setup),
 		cmocka_unit_test_setup(test_transfer_beside_a_silent_pin, setup),
+		cmocka_unit_test_setup(test_transfer_waits_for_a_missing_half, setup),
 		cmocka_unit_test_setup(test_fetch_pauses_erasing, setup),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
