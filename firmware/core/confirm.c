@@ -11,11 +11,11 @@ static void expire_first_press(struct confirm *confirm, uint32_t now_ms) {
 	}
 }
 
-void confirm_begin(struct confirm *confirm, bool has_picture) {
+void confirm_begin(struct confirm *confirm, bool twice) {
 	if (confirm->browsing) {
 		set_step(confirm, PROMPT_WAIT);
 	} else {
-		set_step(confirm, has_picture ? PROMPT_FIRST_PRESS : PROMPT_SINGLE_PRESS);
+		set_step(confirm, twice ? PROMPT_FIRST_PRESS : PROMPT_SINGLE_PRESS);
 	}
 }
 

@@ -23,7 +23,7 @@ struct confirm {
 };
 
 /* Starts again for a new prompt. */
-void confirm_begin(struct confirm *confirm, bool has_picture);
+void confirm_begin(struct confirm *confirm, bool twice);
 
 /* Records a press that was meant for the counters. */
 void confirm_browse(struct confirm *confirm, uint32_t now_ms);

@@ -127,11 +127,13 @@ static void follow_peer(struct phone *phone) {
 bool phone_press(struct phone *phone, uint32_t now_ms) {
 	expire(phone, now_ms);
 	bool visible = phone->prompt != PHONE_NOTHING && phone->shown != PHONE_NOTHING;
-	if (!visible && phone->port.has_picture(phone->port.ctx)) {
+	bool settled = phone->settled && stands(phone, now_ms);
+	bool for_prompt = phone->confirm.step == PROMPT_SINGLE_PRESS ? settled : visible;
+	if (!for_prompt && phone->port.has_picture(phone->port.ctx)) {
 		confirm_browse(&phone->confirm, now_ms);
 		return false;
 	}
-	if (!confirm_press(&phone->confirm, phone->settled && stands(phone, now_ms), now_ms)) {
+	if (!confirm_press(&phone->confirm, settled, now_ms)) {
 		return false;
 	}
 	bool prove = phone->prompt == PHONE_PROVE;
@@ -288,7 +290,9 @@ static void replace(struct phone *phone) {
 	}
 	phone->press_request = 0;
 	clear(phone);
-	confirm_begin(&phone->confirm, phone->port.has_picture(phone->port.ctx));
+	/* No stranger can start a prompt on a trusted link, and programs that drive such a pin press once. */
+	bool radio = phone->peer.kind != HAL_PHONE_TRUSTED;
+	confirm_begin(&phone->confirm, radio && phone->port.has_picture(phone->port.ctx));
 }
 
 static void ask_wipe(struct phone *phone, uint32_t request, uint32_t now_ms) {

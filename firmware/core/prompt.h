@@ -14,7 +14,7 @@ enum phone_prompt {
 
 /* What a prompt asks the wearer to do next. */
 enum prompt_step {
-	PROMPT_SINGLE_PRESS, /* the only step on a pin without a picture */
+	PROMPT_SINGLE_PRESS, /* the only step if one press is enough */
 	PROMPT_WAIT,
 	PROMPT_FIRST_PRESS,
 	PROMPT_SECOND_PRESS,

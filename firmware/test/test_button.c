@@ -6,6 +6,7 @@
 
 #include <cmocka.h>
 
+#include "bond.h"
 #include "rig_picture.h"
 
 #define SETTLED_MS (PHONE_SETTLE_MS + 3 * RIG_FRAME_MS)
@@ -21,6 +22,8 @@ static int setup(void **state) {
 	fake_init(&rig.board, 1);
 	rig.board.millis = UINT32_MAX - 2500;
 	rig_boot(&rig);
+	rig.board.phone.kind = HAL_PHONE_IDENTIFIED;
+	assert_true(bond_add(&rig.pin.store, rig.board.phone.id));
 	rig_wear(&rig, 1);
 	return 0;
 }
@@ -60,6 +63,30 @@ static void test_one_press_confirms_after_a_wipe(void **state) {
 	rig_press(&rig);
 	assert_false(rig_ask_press(&rig, &prove)->message.press_button.twice);
 	assert_true(confirms_after(0));
+}
+
+static void test_one_press_confirms_on_a_trusted_link(void **state) {
+	(void)state;
+	rig.board.phone.kind = HAL_PHONE_TRUSTED;
+	assert_false(rig_ask_press(&rig, &prove)->message.press_button.twice);
+	assert_true(confirms_after(0));
+	assert_false(rig_ask_press(&rig, &wipe)->message.press_button.twice);
+	assert_true(confirms_after(0));
+}
+
+static void test_presses_for_the_counters_on_a_trusted_link(void **state) {
+	for (uint32_t early_ms = 0; early_ms < PHONE_SETTLE_MS; early_ms += 300) {
+		setup(state);
+		rig.board.phone.kind = HAL_PHONE_TRUSTED;
+		if (early_ms == 0) {
+			rig_press(&rig);
+		}
+		rig_send(&rig, &wipe);
+		assert_false(confirms_after(early_ms == 0 ? SETTLED_MS : early_ms));
+		assert_false(confirms_after(SETTLED_MS));
+		rig_wait(&rig, CONFIRM_SERIES_MS);
+		assert_needs_two_presses();
+	}
 }
 
 static void test_first_press_expires(void **state) {
@@ -176,6 +203,8 @@ int main(void) {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup(test_two_presses_confirm, setup),
 		cmocka_unit_test_setup(test_one_press_confirms_after_a_wipe, setup),
+		cmocka_unit_test_setup(test_one_press_confirms_on_a_trusted_link, setup),
+		cmocka_unit_test(test_presses_for_the_counters_on_a_trusted_link),
 		cmocka_unit_test_setup(test_first_press_expires, setup),
 		cmocka_unit_test_setup(test_first_press_is_not_for_the_next_prompt, setup),
 		cmocka_unit_test_setup(test_repeated_request_keeps_the_first_press, setup),
