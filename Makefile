@@ -382,7 +382,7 @@ firmware-fuzz: ## Fuzz C against Go (FUZZTIME)
 	$(FIRMWARE) cpin-fuzz art-fuzz FUZZTIME=$(FUZZTIME)
 
 firmware-smoke: firmware ## Tap two pins under QEMU, compare the display with its golden pictures, and boot the flash of a released pin
-	$(RUN) 'TestTap$$/qemu|TestFace$$/native' -tags firmware ./firmware/e2e
+	$(RUN) 'TestTap$$/qemu|TestWornPicture/qemu|TestFace$$/native' -tags firmware ./firmware/e2e
 	$(RUN) TestPin -tags firmware ./cmd/test/compat
 
 firmware-e2e: firmware ## Test both boards end to end, with hostile input (HOSTILE) and killed bridges (RUNS)

@@ -68,6 +68,8 @@ func startBetween(t *testing.T, p *person, g *games, j judge) *between {
 	}))
 	gatewayv1.RegisterGatewayServiceServer(server, frontGateway{to: gatewayv1.NewGatewayServiceClient(g.Conn())})
 	gatewayv1.RegisterOperatorServiceServer(server, frontOperator{to: gatewayv1.NewOperatorServiceClient(g.Conn())})
+	gatewayv1.RegisterParticipantServiceServer(server, frontPictures{to: g.Conn()})
+	gatewayv1.RegisterUpdateServiceServer(server, frontPictures{to: g.Conn()})
 	b.served.Add(2)
 	go func() { defer b.served.Done(); _ = server.Serve(callers) }() // until it is stopped
 	go func() { defer b.served.Done(); b.serve(phones) }()
@@ -131,10 +133,31 @@ func (f frontGateway) Deliver(ctx context.Context, r *gatewayv1.DeliverRequest) 
 
 func (f frontGateway) WatchFace(r *gatewayv1.GetFaceRequest, out grpc.ServerStreamingServer[gatewayv1.Face]) error {
 	in, err := f.to.WatchFace(inNameOfCaller(out.Context()), r)
+	return forward(in, out, err)
+}
+
+// frontPictures forwards the calls for the picture and the marks.
+type frontPictures struct {
+	gatewayv1.UnimplementedParticipantServiceServer
+	gatewayv1.UnimplementedUpdateServiceServer
+	to grpc.ClientConnInterface
+}
+
+func (f frontPictures) GetWornPicture(ctx context.Context, r *gatewayv1.GetWornPictureRequest) (*gatewayv1.GetWornPictureResponse, error) {
+	return gatewayv1.NewParticipantServiceClient(f.to).GetWornPicture(ctx, r)
+}
+
+func (f frontPictures) WatchUpdates(r *gatewayv1.WatchUpdatesRequest, out grpc.ServerStreamingServer[gatewayv1.Update]) error {
+	in, err := gatewayv1.NewUpdateServiceClient(f.to).WatchUpdates(inNameOfCaller(out.Context()), r)
+	return forward(in, out, err)
+}
+
+// forward copies a stream until it fails. err is the result of opening it.
+func forward[M any](in grpc.ServerStreamingClient[M], out grpc.ServerStreamingServer[M], err error) error {
 	for err == nil {
-		var face *gatewayv1.Face
-		if face, err = in.Recv(); err == nil {
-			err = out.Send(face)
+		var message *M
+		if message, err = in.Recv(); err == nil {
+			err = out.Send(message)
 		}
 	}
 	return err

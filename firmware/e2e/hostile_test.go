@@ -366,7 +366,7 @@ func (at *attacker) bend(payload []byte) []byte {
 func message(rng *rand.Rand) []byte {
 	b := pinv1.ToPin_builder{Request: rng.Uint32()}
 	text := string(make([]byte, rng.IntN(40)))
-	switch rng.IntN(9) {
+	switch rng.IntN(10) {
 	case 0:
 		b.Hello = &pinv1.Hello{}
 	case 1:
@@ -392,6 +392,17 @@ func message(rng *rand.Rand) []byte {
 		b.Wipe = &pinv1.Wipe{}
 	case 8:
 		b.Retire = &pinv1.Retire{}
+	case 9:
+		data := make([]byte, rng.IntN(460))
+		for i := range data {
+			data[i] = byte(rng.Uint32())
+		}
+		sum := sha256.Sum256(data)
+		b.PutPicture = pinv1.PutPicture_builder{Id: sum[:8], Size: uint32(len(data)), Data: data}.Build()
+		if rng.IntN(2) == 0 {
+			b.PutPicture.SetSize(rng.Uint32() >> rng.IntN(32))
+			b.PutPicture.SetOffset(rng.Uint32() >> rng.IntN(33))
+		}
 	}
 	raw, err := proto.Marshal(b.Build())
 	if err != nil || len(raw) == 0 {

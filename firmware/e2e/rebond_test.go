@@ -24,8 +24,8 @@ func (p *person) evict(t *testing.T) {
 	for id := byte(2); id <= 5; id++ {
 		p.identify(t, [16]byte{id})
 		phone := p.phone(t)
-		if _, err := phone.Prove(t.Context(), fact.Challenge{id}, func(*pinv1.PressButton) error {
-			p.do(t, host.Press())
+		if _, err := phone.Prove(t.Context(), fact.Challenge{id}, func(prompt *pinv1.PressButton) error {
+			p.confirm(t, prompt.GetTwice())
 			return nil
 		}); err != nil {
 			t.Fatal(err)
@@ -40,7 +40,7 @@ func (p *person) evict(t *testing.T) {
 	}
 }
 
-// TestBridgesBond checks that each bridge needs one press on first contact, and one after its bond was evicted. Both times it
+// TestBridgesBond checks that each bridge needs one prompt on first contact, and one after its bond was evicted. Both times it
 // sets the clock and delivers.
 func TestBridgesBond(t *testing.T) {
 	for name, command := range map[string][]string{"pinfold": {program, "bridge"}, "example": {buildExample(t)}} {
@@ -56,7 +56,7 @@ func TestBridgesBond(t *testing.T) {
 			if name == "pinfold" {
 				socket = "unix:" + socket
 			}
-			// bond runs the bridge and presses the button once. It stops the bridge when the gateway has this many friendships.
+			// bond runs the bridge and confirms its prompt. It stops the bridge when the gateway has this many friendships.
 			bond := func(friendships uint64, afterPress func()) {
 				t.Helper()
 				said := &output{}
@@ -72,7 +72,10 @@ func TestBridgesBond(t *testing.T) {
 				defer kill()
 				prompts := func() int { return strings.Count(said.String(), "if it shows") }
 				eventually(t, "the bridge asks for a press", func() (bool, string) { return prompts() > 0, said.String() })
-				alice.do(t, host.Press())
+				alice.confirm(t, strings.Contains(said.String(), "press it again"))
+				if name == "pinfold" {
+					awaitUpToDate(t, said)
+				}
 				afterPress()
 				eventually(t, fmt.Sprint(friendships, " friendships"), func() (bool, string) { return g.friendships(t) == friendships, said.String() })
 				kill()

@@ -25,7 +25,7 @@ func TestTap(t *testing.T) {
 		b.bridge(t, g)
 		var before *[]byte
 		eventually(t, "both pins show that there is no friend", func() (bool, string) {
-			pa, pb := a.screenshot(t).Pix, b.screenshot(t).Pix
+			pa, pb := a.counters(t).Pix, b.counters(t).Pix
 			before = &pa
 			return bytes.Equal(pa, pb), "the pictures differ"
 		})
@@ -34,7 +34,7 @@ func TestTap(t *testing.T) {
 		a.do(t, host.Skip(10*time.Second)) // past "friends!"
 		b.do(t, host.Skip(10*time.Second))
 		eventually(t, "both pins show the friend", func() (bool, string) {
-			pa, pb := a.screenshot(t).Pix, b.screenshot(t).Pix
+			pa, pb := a.counters(t).Pix, b.counters(t).Pix
 			return bytes.Equal(pa, pb) && !bytes.Equal(pa, *before), "the pictures differ, or are as before"
 		})
 	})

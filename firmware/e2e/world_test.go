@@ -262,8 +262,8 @@ func (p *person) enter(t *testing.T, g *games) *client.Session {
 	if err != nil {
 		t.Fatal(err)
 	}
-	proof, err := phone.Prove(t.Context(), begun.Challenge, func(*pinv1.PressButton) error {
-		p.do(t, host.Press())
+	proof, err := phone.Prove(t.Context(), begun.Challenge, func(prompt *pinv1.PressButton) error {
+		p.confirm(t, prompt.GetTwice())
 		return nil
 	})
 	if err != nil {
@@ -281,20 +281,60 @@ func (p *person) enter(t *testing.T, g *games) *client.Session {
 // bridge starts the phone of a person, which pairs the pin if it has not, and returns what switches it off.
 func (p *person) bridge(t *testing.T, g *games) (off func()) {
 	t.Helper()
-	cmd := exec.Command(program, "bridge", "--pin", "unix:"+p.PhoneSocket(), "--gateway", g.address, "--register", "--token", g.token,
+	_, off = p.bridgeAt(t, g, p.PhoneSocket())
+	return off
+}
+
+// bridgeAt is like bridge, but reaches the pin through the given socket and also returns the bridge's output.
+func (p *person) bridgeAt(t *testing.T, g *games, socket string) (said *output, off func()) {
+	t.Helper()
+	cmd := exec.Command(program, "bridge", "--pin", "unix:"+socket, "--gateway", g.address, "--register", "--token", g.token,
 		"--memory", p.memory)
-	said := &output{}
+	said = &output{}
 	cmd.Stderr = said
 	off = start(t, cmd, said)
 	pressed := false
 	eventually(t, "the pin is paired", func() (bool, string) {
 		if !pressed && strings.Contains(said.String(), "Press the button") {
 			pressed = true
-			p.do(t, host.Press())
+			p.confirm(t, strings.Contains(said.String(), "press it again"))
 		}
 		return strings.Contains(said.String(), "msg=paired"), said.String()
 	})
-	return off
+	return said, off
+}
+
+// awaitUpToDate waits until a bridge has logged that its pin has the picture.
+func awaitUpToDate(t *testing.T, said *output) {
+	t.Helper()
+	eventually(t, "the pin has its picture", func() (bool, string) {
+		return strings.Contains(said.String(), "the wearable is up to date"), said.String()
+	})
+}
+
+// confirm answers a prompt with one press, or with the two that a pin with a picture needs.
+func (p *person) confirm(t *testing.T, twice bool) {
+	t.Helper()
+	if !twice {
+		p.do(t, host.Press())
+		return
+	}
+	for range 2 {
+		p.screenshot(t) // the step must have been visible for a second
+		for _, command := range []host.Command{host.Skip(time.Second), host.Skip(time.Second), host.Press()} {
+			p.do(t, command)
+			if _, err := p.Look(t.Context()); err != nil { // so that each command has its own round of the firmware's loop
+				t.Fatal(err)
+			}
+		}
+	}
+}
+
+// counters presses the button, which replaces the picture with the counters, and returns the display.
+func (p *person) counters(t *testing.T) *image.NRGBA {
+	t.Helper()
+	p.do(t, host.Press())
+	return p.screenshot(t)
 }
 
 func (p *person) do(t *testing.T, commands ...host.Command) {
