@@ -3,6 +3,7 @@ package enamel
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"sync"
 
 	"pinfold/art/internal/raster"
@@ -12,7 +13,7 @@ import (
 type figure struct {
 	path         raster.Path
 	at           raster.Transform // from the path's coordinates to the pin's square of 100 units
-	clips        []raster.Path    // in the pin's square
+	clips        []*raster.Path   // in the pin's square, and shared by the figures of a group
 	fill, stroke string
 	width        float64
 	picture      bool
@@ -35,7 +36,8 @@ func (p part) appendFigures(list []figure, l layer, f figure) []figure {
 		f.at = at.Then(f.at)
 	}
 	if l.Clip != "" {
-		f.clips = append([]raster.Path{parsedPath(p.value(l.Clip)).Transformed(f.at)}, f.clips...)
+		clip := parsedPath(p.value(l.Clip)).Transformed(f.at)
+		f.clips = append(slices.Clip(f.clips), &clip)
 	}
 	children := l.Layers
 	switch {

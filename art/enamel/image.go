@@ -50,10 +50,14 @@ func enclosingCircle(figures []figure) raster.Circle {
 // rasterise draws the figures on an opaque image. The view maps the pin's square to pixels.
 func (p part) rasterise(img *image.RGBA, figures []figure, view raster.Transform, picture image.Image) {
 	whole := raster.NewCanvas(img)
+	clipped := map[*raster.Path]raster.Canvas{}
 	for _, f := range figures {
 		canvas := whole
 		for _, clip := range f.clips {
-			canvas = canvas.Clipped(clip.Transformed(view))
+			if _, ok := clipped[clip]; !ok {
+				clipped[clip] = canvas.Clipped(clip.Transformed(view))
+			}
+			canvas = clipped[clip]
 		}
 		at := f.at.Then(view)
 		path := f.path.Transformed(at)
