@@ -126,6 +126,7 @@ BROWSER = $(QUICK) -tags browser -timeout 30m -parallel $$(($(CORES) * 2 + 1))
 browser-test: ## Test the pages in Chromium, and the main journey with WebKit
 	GOGC=400 go test -v -count 1 -skip '^TestCompanionFaults$$|^TestEngines$$' $(BROWSER) -p 2 ./cmd/test/browser ./web ./internal/testkit/browsertest
 	$(RUN) TestBrowserStorage $(QUICK) -tags browser ./cmd/test/compat
+	$(RUN) TestWearableMatchesApp $(QUICK) -tags browser ./art/enamel
 
 app-guide-test: ## Follow the app guide outside the checkout: a Go and a Python program become friends
 	$(RUN) TestAppGuide $(QUICK) -tags long -timeout 10m ./cmd/test/e2e
@@ -134,7 +135,7 @@ servers-test: ## Test behind nginx and Caddy, ACME against Pebble, and cosigning
 	$(RUN) 'TestProxy|TestACME|TestWitness' $(QUICK) -tags servers,browser -timeout 10m -parallel $$(($(CORES) * 2)) ./cmd/test/browser ./cmd/test/e2e
 
 # These packages start no goroutines.
-SEQUENTIAL := . ./art ./art/enamel ./firmware/test/% ./internal/domain/fact ./internal/domain/kv \
+SEQUENTIAL := . ./art ./art/enamel ./art/internal/raster ./art/wearable ./firmware/test/% ./internal/domain/fact ./internal/domain/kv \
 	./internal/domain/ranking ./internal/domain/roster ./internal/domain/rules ./internal/domain/statement ./internal/input/table \
 	./internal/input/text ./internal/input/typed ./internal/organiser/attendees% ./internal/organiser/letter \
 	./internal/organiser/report ./internal/organiser/rulesfile ./internal/organiser/sheets ./internal/organiser/slips ./internal/organiser/surname \
