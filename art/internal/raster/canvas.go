@@ -64,24 +64,16 @@ func (c Canvas) addSegment(mask *image.Alpha, from, to Point, width float64) {
 	}
 }
 
-// The fixed-point arithmetic of package vector displaces an edge a little more with each row. A tall path therefore gets a mask so wide
-// that the package uses floating point.
-const (
-	maxFixedPointRows  = 48
-	floatingPointWidth = 513
-)
+// preciseWidth is the width from which package vector uses floating point. Its fixed-point arithmetic displaces long edges.
+const preciseWidth = 513
 
 func (c Canvas) interior(path Path) *image.Alpha {
 	box := c.bounds(path, 0)
 	if box.Empty() {
 		return &image.Alpha{}
 	}
-	width := box.Dx()
-	if box.Dy() > maxFixedPointRows {
-		width = max(width, floatingPointWidth)
-	}
 	r := c.rasterizer
-	r.Reset(width, box.Dy())
+	r.Reset(max(box.Dx(), preciseWidth), box.Dy())
 	for _, line := range path.Transformed(Transform{1, Point{-float64(box.Min.X), -float64(box.Min.Y)}}) {
 		r.MoveTo(float32(line[0].X), float32(line[0].Y))
 		for _, p := range line[1:] {
