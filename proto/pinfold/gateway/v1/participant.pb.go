@@ -426,6 +426,7 @@ type GetWornPictureRequest_builder struct {
 	// The id of the picture that the caller already has, if any.
 	KnownId []byte
 	// The `seq` of the last update that the caller received, so that the picture does not show an older state.
+	// A sequence beyond the end of the log, such as one from before a restore, means the end of the log.
 	MinSeq uint64
 }
 

@@ -47,6 +47,14 @@ type ParticipantServiceClient interface {
 	// open. To take the permission back, end the session.
 	AllowTrading(ctx context.Context, in *AllowTradingRequest, opts ...grpc.CallOption) (*AllowTradingResponse, error)
 	// GetWornPicture draws what the caller wears, for a wearable's display. See docs/reference/phone-link.md.
+	//
+	// It draws the worn trading pin with its number, or else the design's background, or else the design. A wearer who
+	// never saved a design gets their chosen background, if they have one. Call it again after an update of `design`,
+	// `holdings.worn`, `editions`, `brand` or `face.background`. Every gateway's response reflects that update, except
+	// that each gateway follows its own branding directory.
+	//
+	// If the call fails, keep the last picture. It fails with `CLOSED` after the finish, and with `UNAVAILABLE` if it
+	// cannot find out what the caller wears.
 	GetWornPicture(ctx context.Context, in *GetWornPictureRequest, opts ...grpc.CallOption) (*GetWornPictureResponse, error)
 }
 
@@ -120,6 +128,14 @@ type ParticipantServiceServer interface {
 	// open. To take the permission back, end the session.
 	AllowTrading(context.Context, *AllowTradingRequest) (*AllowTradingResponse, error)
 	// GetWornPicture draws what the caller wears, for a wearable's display. See docs/reference/phone-link.md.
+	//
+	// It draws the worn trading pin with its number, or else the design's background, or else the design. A wearer who
+	// never saved a design gets their chosen background, if they have one. Call it again after an update of `design`,
+	// `holdings.worn`, `editions`, `brand` or `face.background`. Every gateway's response reflects that update, except
+	// that each gateway follows its own branding directory.
+	//
+	// If the call fails, keep the last picture. It fails with `CLOSED` after the finish, and with `UNAVAILABLE` if it
+	// cannot find out what the caller wears.
 	GetWornPicture(context.Context, *GetWornPictureRequest) (*GetWornPictureResponse, error)
 	mustEmbedUnimplementedParticipantServiceServer()
 }
