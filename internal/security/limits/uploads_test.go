@@ -40,6 +40,7 @@ var uploads = map[string]string{
 	"decoder internal/organiser/sheets": ownOutput,
 	"decoder cmd/internal/cli/eventdir": ownOutput, // a backup's set-up archive; each file has a limit
 	"decoder audit":                     "TestForbiddenFrames TestArchiveLargest",
+	"decoder art/wearable":              "TestUnusableUploadIsIgnored TestDrawingIsBounded",
 }
 
 const (
@@ -50,7 +51,7 @@ const (
 )
 
 // fixedSize matches the bytes fields that hold a key, a signature or another short value, which nothing unpacks.
-var fixedSize = regexp.MustCompile(`^(nonce|public_key|signature|statement|ticket|session)$`)
+var fixedSize = regexp.MustCompile(`^(nonce|public_key|signature|statement|ticket|session|known_id)$`)
 
 var (
 	postRoute   = regexp.MustCompile(`"((?:POST|PUT|PATCH) /[\w/]*\w)`)
