@@ -296,6 +296,17 @@ static void test_removal_takes_two_rounds_and_erases_only_used_pages(void **stat
 	}
 }
 
+static void test_transfer_waits_for_a_removal(void **state) {
+	(void)state;
+	install(&red);
+	picture_store_remove(&store);
+	picture_store_mount(&store, owner); /* as after a failed wipe */
+	assert_true(shows(NULL));
+	send_data(&green);
+	assert_int_equal(progress.offset, 0);
+	install(&green);
+}
+
 static void test_corrupt_picture_is_removed_at_boot(void **state) {
 	(void)state;
 	install(&red);
@@ -448,6 +459,7 @@ int main(void) {
 		cmocka_unit_test_setup(test_ten_minutes_of_trying_pins, setup),
 		cmocka_unit_test_setup(test_board_without_picture_flash, setup),
 		cmocka_unit_test_setup(test_removal_takes_two_rounds_and_erases_only_used_pages, setup),
+		cmocka_unit_test_setup(test_transfer_waits_for_a_removal, setup),
 		cmocka_unit_test_setup(test_corrupt_picture_is_removed_at_boot, setup),
 		cmocka_unit_test_setup(test_failed_read_is_not_a_malformed_picture, setup),
 		cmocka_unit_test_setup(test_failed_erase_is_retried_after_a_backoff, setup),
