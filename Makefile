@@ -382,12 +382,21 @@ firmware-units: firmware ## Run the unit tests under sanitizers, the power-cut t
 firmware-fuzz: ## Fuzz C against Go (FUZZTIME)
 	$(FIRMWARE) cpin-fuzz art-fuzz FUZZTIME=$(FUZZTIME)
 
-firmware-smoke: firmware ## Tap two pins under QEMU, compare the display with its golden pictures, and boot the flash of a released pin
-	$(RUN) 'TestTap$$/qemu|TestWornPicture/qemu|TestFace$$/native' -tags firmware ./firmware/e2e
+# The last release whose firmware and bridge have no pictures.
+BEFORE_PICTURES := 7c49fcf
+RELEASED_BUILDS := build/released/$(BEFORE_PICTURES)
+
+firmware-smoke: firmware ## Tap two pins under QEMU, compare the display with its golden pictures, and run released flash, firmware and board layers
+	$(FIRMWARE) $(addprefix $(RELEASED_BUILDS)/,pin board board.elf)
+	$(RUN) 'TestTap$$/qemu|TestWornPicture/qemu|TestFace$$/native|TestReleasedBoardLayer|TestReleasedFirmware|TestReleasedWipe' -tags firmware ./firmware/e2e \
+		-released-builds ../$(RELEASED_BUILDS)
 	$(RUN) TestPin -tags firmware ./cmd/test/compat
 
 firmware-e2e: firmware ## Test both boards end to end, with hostile input (HOSTILE) and killed bridges (RUNS)
 	go test -tags firmware -timeout 40m -count 1 ./firmware/e2e -hostile $(HOSTILE) -runs $(RUNS)
+
+firmware-upgrade: firmware build/pinfold-$(BEFORE_PICTURES) ## Run the firmware with a released bridge and emulator
+	$(RUN) TestReleasedProgram -tags firmware ./firmware/e2e -released-program $(CURDIR)/build/pinfold-$(BEFORE_PICTURES)
 
 firmware-picture: ## Retake docs/pictures/pin.webp from the firmware's display
 	$(FIRMWARE) native

@@ -156,8 +156,6 @@ static void wipe(void) {
 	const to_pin request = {.request = 3, .which_message = TO(wipe)};
 	assert_non_null(rig_ask_press(&wearer, &request));
 	wearer.board.presses = 1;
-	run(2000);
-	wearer.board.presses = 1; /* a pin with a picture needs two presses */
 	run(300);
 }
 
