@@ -30,18 +30,18 @@ struct code {
 
 /* Reads the bits of one band. */
 struct reader {
-	const struct picture *picture;
+	const struct picture_source *picture;
 	uint32_t next, end; /* the bytes of the picture that are not buffered yet */
 	uint32_t used, size; /* of buffer */
 	uint32_t bits, count; /* the next count bits, starting at the most significant */
 	uint8_t buffer[64];
 };
 
-static bool read_at(const struct picture *picture, uint32_t offset, void *to, size_t size) {
+static bool read_at(const struct picture_source *picture, uint32_t offset, void *to, size_t size) {
 	return picture->read(picture->ctx, picture->offset + offset, to, size);
 }
 
-static bool open_band(struct reader *reader, const struct picture *picture, uint32_t band) {
+static bool open_band(struct reader *reader, const struct picture_source *picture, uint32_t band) {
 	uint8_t magic[PALETTE_AT], offsets[HEADER_SIZE - OFFSETS_AT];
 	if (band >= PICTURE_BANDS || picture->size < HEADER_SIZE || picture->size > PICTURE_MAX_SIZE ||
 		!read_at(picture, 0, magic, sizeof magic) || !read_at(picture, OFFSETS_AT, offsets, sizeof offsets)) {
@@ -56,7 +56,7 @@ static uint32_t length_of(const uint8_t *lengths, uint32_t symbol) {
 	return (symbol % 2 == 0 ? lengths[symbol / 2] / 16u : lengths[symbol / 2] % 16u);
 }
 
-static bool load_code(struct code *code, const struct picture *picture) {
+static bool load_code(struct code *code, const struct picture_source *picture) {
 	uint8_t lengths[SYMBOLS / 2];
 	uint16_t counts[MAX_BITS + 1] = {0};
 	if (!read_at(picture, LENGTHS_AT, lengths, sizeof lengths)) {
@@ -157,7 +157,7 @@ static uint32_t sixteenths(uint8_t value, uint32_t max_level) {
 }
 
 /* Packs each colour into three fields of 10 bits, so that one addition dithers all its channels. */
-static bool load_palette(uint32_t palette[COLOURS], const struct picture *picture) {
+static bool load_palette(uint32_t palette[COLOURS], const struct picture_source *picture) {
 	for (uint32_t i = 0; i < COLOURS; i++) {
 		uint8_t rgb[3];
 		if (!read_at(picture, PALETTE_AT + 3 * i, rgb, sizeof rgb)) {
@@ -190,7 +190,7 @@ static uint32_t margin_of(uint32_t y) {
 	return radius - half;
 }
 
-bool picture_decode_band(const struct picture *picture, uint32_t band, uint16_t *pixels) {
+bool picture_decode_band(const struct picture_source *picture, uint32_t band, uint16_t *pixels) {
 	struct reader reader;
 	struct code code;
 	uint32_t palette[COLOURS];

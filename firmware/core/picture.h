@@ -13,7 +13,7 @@
 #define PICTURE_BAND_ROWS 20u
 
 /* The location of an encoded picture. The decoder reads only from offset to offset + size. */
-struct picture {
+struct picture_source {
 	bool (*read)(void *ctx, uint32_t offset, void *to, size_t size);
 	void *ctx;
 	uint32_t offset;
@@ -22,6 +22,6 @@ struct picture {
 
 /* Decodes one band into PICTURE_BAND_ROWS full rows of RGB565 pixels, which are black outside the round display. If pixels is NULL,
    it only validates the band. Returns false if the band is malformed or a read fails. A picture is valid if all its bands are. */
-bool picture_decode_band(const struct picture *picture, uint32_t band, uint16_t *pixels);
+bool picture_decode_band(const struct picture_source *picture, uint32_t band, uint16_t *pixels);
 
 #endif

@@ -66,7 +66,7 @@ static void set_current(struct picture_store *store, uint32_t slot, const struct
 	store->has_picture = true;
 	store->slot = slot;
 	store->sequence = get32(record->sequence);
-	store->current.picture = (struct picture){
+	store->current.picture = (struct picture_source){
 		.read = store->flash->read,
 		.ctx = store->flash->ctx,
 		.offset = data_offset(slot),
@@ -273,7 +273,8 @@ static bool checked_read(void *ctx, uint32_t offset, void *to, size_t size) {
 
 static enum picture_result validate_next_band(struct picture_store *store) {
 	struct checked_reader reader = {.flash = store->flash};
-	struct picture picture = {.read = checked_read, .ctx = &reader, .offset = data_offset(spare_slot(store)), .size = store->transfer.size};
+	struct picture_source picture = {
+		.read = checked_read, .ctx = &reader, .offset = data_offset(spare_slot(store)), .size = store->transfer.size};
 	if (!picture_decode_band(&picture, store->transfer.valid_bands, NULL)) {
 		return reader.failed ? PICTURE_FLASH_FAILED : PICTURE_MALFORMED;
 	}

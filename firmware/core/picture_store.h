@@ -42,7 +42,7 @@ enum picture_result {
 };
 
 struct stored_picture {
-	struct picture picture;
+	struct picture_source picture;
 	uint8_t id[PICTURE_ID_SIZE];
 };
 

@@ -22,7 +22,7 @@ static bool read_bytes(void *ctx, uint32_t offset, void *to, size_t size) {
 }
 
 static bool decode(size_t size, uint32_t band, uint16_t *to) {
-	const struct picture picture = {.read = read_bytes, .ctx = &size, .offset = START, .size = (uint32_t)size};
+	const struct picture_source picture = {.read = read_bytes, .ctx = &size, .offset = START, .size = (uint32_t)size};
 	reads = 0;
 	return picture_decode_band(&picture, band, to);
 }

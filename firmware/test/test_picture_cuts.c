@@ -24,7 +24,7 @@ static struct sample samples[SAMPLES + 1];
 static struct rig wearer, peer, saved;
 
 /* Replaces the decoder, which would take most of the time. Every readable picture is valid and black. */
-bool picture_decode_band(const struct picture *picture, uint32_t band, uint16_t *pixels) {
+bool picture_decode_band(const struct picture_source *picture, uint32_t band, uint16_t *pixels) {
 	if (pixels != NULL) {
 		memset(pixels, 0, PICTURE_BAND_ROWS * HAL_DISPLAY_SIZE * sizeof *pixels);
 	}

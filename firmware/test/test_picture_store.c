@@ -32,7 +32,7 @@ static const uint8_t *owner;
 static uint32_t now_ms, bands_decoded;
 
 /* Band n is malformed if byte n is BAD_BAND. */
-bool picture_decode_band(const struct picture *picture, uint32_t band, uint16_t *pixels) {
+bool picture_decode_band(const struct picture_source *picture, uint32_t band, uint16_t *pixels) {
 	assert_null(pixels);
 	bands_decoded++;
 	uint8_t byte;

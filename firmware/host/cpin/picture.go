@@ -14,7 +14,7 @@ static bool cpin_read_picture(void *ctx, uint32_t offset, void *to, size_t size)
 }
 
 static bool cpin_decode_band(uint8_t *data, uint32_t size, uint32_t band, uint16_t *pixels) {
-	const struct picture picture = {.read = cpin_read_picture, .ctx = data, .size = size};
+	const struct picture_source picture = {.read = cpin_read_picture, .ctx = data, .size = size};
 	return picture_decode_band(&picture, band, pixels);
 }
 */
