@@ -34,6 +34,8 @@ type Pin struct {
 	Display uint64 `json:"display"` // changes whenever the display does
 	Friends uint32 `json:"friends"` // according to the gateway
 	Medal   string `json:"medal"`   // "bronze", "silver", "gold" or empty
+	// UpToDate reports whether the pin has stored the picture of what its wearer wears.
+	UpToDate bool `json:"upToDate"`
 }
 
 // Pins are the two pins behind the page, numbered 0 and 1. Each action returns a sentence that describes its result.
@@ -45,6 +47,12 @@ type Pins interface {
 	Walk(ctx context.Context, pin int) (string, error)
 }
 
+// Wearers changes what the pins' wearers wear. The page has Redesign and Trade buttons if its [Pins] also implement Wearers.
+type Wearers interface {
+	Redesign(ctx context.Context, pin int) (string, error)
+	Trade(ctx context.Context, pin int) (string, error)
+}
+
 // Handler serves the page and its requests. It authenticates nobody, so the caller must keep other hosts and other sites' pages out.
 func Handler(pins Pins) http.Handler {
 	mux, shared := http.NewServeMux(), http.NewServeMux()
@@ -53,18 +61,28 @@ func Handler(pins Pins) http.Handler {
 	for _, route := range []string{"/{$}", "/emulator.css", "/emulator.js"} {
 		mux.Handle("GET "+route, http.FileServerFS(files))
 	}
+	wearers, canWear := pins.(Wearers)
 	mux.HandleFunc("GET /state", func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
-		_ = json.NewEncoder(w).Encode(pins.State()) // fails only if the page has gone
+		state := struct {
+			State
+			CanWear bool `json:"canWear"`
+		}{pins.State(), canWear}
+		_ = json.NewEncoder(w).Encode(state) // fails only if the page has gone
 	})
 	mux.Handle("POST /tap", action(pins.Tap))
+	pinActions := map[string]func(context.Context, int) (string, error){"press": pins.Press, "walk": pins.Walk}
+	if canWear {
+		pinActions["redesign"], pinActions["trade"] = wearers.Redesign, wearers.Trade
+	}
 	for i := range len(State{}.Pins) {
 		mux.HandleFunc(fmt.Sprintf("GET /pins/%d/display.png", i), func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Content-Type", "image/png")
 			_ = (&png.Encoder{CompressionLevel: png.BestSpeed}).Encode(w, pins.Display(i)) // fails only if the page has gone
 		})
-		mux.Handle(fmt.Sprintf("POST /pins/%d/press", i), action(func(ctx context.Context) (string, error) { return pins.Press(ctx, i) }))
-		mux.Handle(fmt.Sprintf("POST /pins/%d/walk", i), action(func(ctx context.Context) (string, error) { return pins.Walk(ctx, i) }))
+		for name, run := range pinActions {
+			mux.Handle(fmt.Sprintf("POST /pins/%d/%s", i, name), action(func(ctx context.Context) (string, error) { return run(ctx, i) }))
+		}
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Security-Policy", policy)

@@ -1,11 +1,12 @@
 // Shows the two emulated pins and sends the buttons' actions. emulator.go defines the requests.
 export {};
 
-/** @typedef {{name: string, app: string, running: boolean, display: number, friends: number, medal: string}} Pin */
-/** @typedef {{wall: string, pins: Pin[]}} State */
+/** @typedef {{name: string, app: string, running: boolean, display: number, friends: number, medal: string, upToDate: boolean}} Pin */
+/** @typedef {{wall: string, pins: Pin[], canWear: boolean}} State */
 
 const pollMs = 120;
 const retryMs = 2000;
+const appWindow = { width: 400, height: 800 };
 const stoppedMessage = "The demo has stopped. Run make pins again, and open the link that it prints.";
 
 const statusLine = /** @type {HTMLElement} */ (document.querySelector("#status"));
@@ -45,11 +46,14 @@ function showPin(pin, index) {
 	const section = sections[index];
 	const link = /** @type {HTMLAnchorElement} */ (section.querySelector("a"));
 	const display = /** @type {HTMLImageElement} */ (section.querySelector("img"));
+	const picture = /** @type {HTMLElement} */ (section.querySelector(".picture"));
 	const friends = `${pin.friends} ${pin.friends === 1 ? "friend" : "friends"}`;
 	const account = pin.medal ? `${friends} and a ${pin.medal} medal` : friends;
 	section.classList.toggle("stopped", !pin.running);
 	setText(section.querySelector("bdi"), pin.name);
 	setText(section.querySelector(".account"), pin.running ? account : "Restarting the pin…");
+	setText(picture, pin.upToDate ? "Up to date" : "Waiting for a picture…");
+	picture.classList.toggle("current", pin.upToDate);
 	link.href = pin.app;
 	display.alt = `The display of ${pin.name}'s pin`;
 	const source = `/pins/${index}/display.png?version=${pin.display}`;
@@ -62,6 +66,7 @@ async function poll() {
 		/** @type {State} */
 		const state = await (await fetch("/state")).json();
 		wall.href = state.wall;
+		document.body.classList.toggle("tap-only", !state.canWear);
 		state.pins.forEach(showPin);
 		if (!connected) report("", false);
 		connected = true;
@@ -91,5 +96,20 @@ async function act(button) {
 	updateButtons();
 }
 
+/**
+ * Opens a wearer's app in a phone-sized window, because a tab would hide the pins.
+ * @param {MouseEvent} event
+ * @param {number} index
+ */
+function openApp(event, index) {
+	const { href } = /** @type {HTMLAnchorElement} */ (event.currentTarget);
+	if (!href || event.ctrlKey || event.metaKey || event.shiftKey) return;
+	event.preventDefault();
+	const { width, height } = appWindow;
+	const left = index === 0 ? screenX + outerWidth - width : screenX; // the side that is further from this wearer's pin
+	open(href, "_blank", `noopener,popup,width=${width},height=${height},left=${left},top=${screenY}`);
+}
+
+sections.forEach((section, index) => section.querySelector("a")?.addEventListener("click", event => openApp(event, index)));
 for (const button of buttons) button.addEventListener("click", () => act(button));
 poll();

@@ -26,8 +26,9 @@ type DemoCommand struct {
 	Exit  bool   `help:"Exit when the simulation has finished. Without this flag, --trading is on by default."`
 	Admin string `help:"Serve metrics, status, readiness checks and Go profiles over HTTP on this address. Disabled by default."`
 
-	Pins     bool   `help:"Also run two emulated pins, and open a page with their displays and buttons. 'make pins' builds the firmware and runs the demo with this flag."`
-	Firmware string `help:"Native firmware file for --pins. The default is the firmware that you built in the Pinfold repository." type:"path" placeholder:"FILE"`
+	Pins       bool   `help:"Also run two emulated pins, and open a page with their displays and buttons. 'make pins' builds the firmware and runs the demo with this flag."`
+	PinsListen string `help:"Loopback address of the page for --pins, such as 127.0.0.1:7481. Port 0 chooses a free port." default:"127.0.0.1:0"`
+	Firmware   string `help:"Native firmware file for --pins. The default is the firmware that you built in the Pinfold repository." type:"path" placeholder:"FILE"`
 
 	servecmd.GatewayFlags
 	crowdFlags
@@ -56,8 +57,8 @@ func (c *DemoCommand) Run(s *cmdutil.Env) (err error) {
 		return err
 	}
 	var pins *demoPins
-	if c.Pins { // first, so that missing firmware is reported before the simulation
-		if pins, err = startPins(s.Ctx, c.Firmware); err != nil {
+	if c.Pins { // first, so that missing firmware or a busy port is reported before the simulation
+		if pins, err = startPins(s.Ctx, c.Firmware, c.PinsListen); err != nil {
 			return err
 		}
 		defer func() { err = errors.Join(err, pins.stop()) }()

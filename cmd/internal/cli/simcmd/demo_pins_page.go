@@ -32,6 +32,7 @@ func (p *demoPins) State() emulator.State {
 		face := w.face.Load()
 		state.Pins[i] = emulator.Pin{
 			Name: w.name, App: p.origin + "/#pin=" + w.recoveryCode, Running: w.running(), Display: w.display.Version(), Friends: face.GetFriends(),
+			UpToDate: w.upToDate.Load(),
 		}
 		if medal := face.GetMedal(); medal != logv1.Medal_MEDAL_UNSPECIFIED {
 			state.Pins[i].Medal = strings.ToLower(strings.TrimPrefix(medal.String(), "MEDAL_"))
@@ -62,7 +63,7 @@ func (p *demoPins) Tap(ctx context.Context) (string, error) {
 func (p *demoPins) Press(ctx context.Context, pin int) (string, error) {
 	w := &p.wearers[pin]
 	return p.act(ctx, []*wearer{w}, func(ctx context.Context) (string, error) {
-		return w.name + " pressed the button, which dismisses any message on the pin.", w.folder().Do(ctx, host.Press())
+		return w.name + " pressed the button, which shows the counters or dismisses a message.", w.folder().Do(ctx, host.Press())
 	})
 }
 
@@ -80,6 +81,24 @@ func (p *demoPins) Walk(ctx context.Context, pin int) (string, error) {
 			}
 		}
 		return fmt.Sprintf("%s walked about %d steps.", w.name, walkSteps), nil
+	})
+}
+
+// Redesign implements [emulator.Wearers].
+func (p *demoPins) Redesign(ctx context.Context, pin int) (string, error) {
+	w := &p.wearers[pin]
+	return p.act(ctx, nil, func(ctx context.Context) (string, error) {
+		motif, err := w.redesign(ctx)
+		return fmt.Sprintf("%s saved a new design with the %s.", w.name, motif), err
+	})
+}
+
+// Trade implements [emulator.Wearers].
+func (p *demoPins) Trade(ctx context.Context, pin int) (string, error) {
+	w := &p.wearers[pin]
+	return p.act(ctx, nil, func(ctx context.Context) (string, error) {
+		friend, err := w.trader.trade(ctx)
+		return fmt.Sprintf("%s accepted an offer from %s, and wears the new pin.", w.name, friend), err
 	})
 }
 

@@ -24,8 +24,11 @@ const restartDelay = time.Second
 // wearer is a demo attendee with an emulated pin and a simulated phone.
 type wearer struct {
 	attendee
+	seq          uint64 // of the last starting friendship
 	recoveryCode string
 	signedIn     atomic.Bool // the phone has had a session
+	upToDate     atomic.Bool // the pin has stored the picture of what is worn
+	trader       *trader
 
 	config  host.Config
 	process atomic.Pointer[host.Pin]
@@ -75,12 +78,13 @@ func (w *wearer) setUp(ctx context.Context, g *client.Gateway, desk *client.Oper
 	if w.attendee, err = join(ctx, g, desk, client.NewPin(), person, ""); err != nil {
 		return err
 	}
+	w.trader = &trader{gateway: g, wearer: w.attendee, friends: friends}
 	if len(friends) > 0 {
 		now, err := eventTime(ctx, g)
 		if err != nil {
 			return err
 		}
-		if _, err := w.tap(ctx, friends, now); err != nil {
+		if w.seq, err = w.tap(ctx, friends, now); err != nil {
 			return err
 		}
 	}
@@ -88,6 +92,18 @@ func (w *wearer) setUp(ctx context.Context, g *client.Gateway, desk *client.Oper
 		return err
 	}
 	return w.pair(ctx, desk)
+}
+
+// dress saves the wearer's first design and, if trading is on, gives them pins to trade.
+func (w *wearer) dress(ctx context.Context, start wearerStart) error {
+	if _, err := w.SetDesign(ctx, sampleDesigns[start.design].Build()); err != nil {
+		return err
+	}
+	pins, err := w.openPacks(ctx, w.seq, 1)
+	if len(pins) > 0 && start.tradingPin {
+		_, err = w.trader.trade(ctx)
+	}
+	return err
 }
 
 // pair registers the emulated pin and adds it to the wearer's account.
@@ -114,7 +130,8 @@ func (w *wearer) pair(ctx context.Context, desk *client.Operator) error {
 	})
 }
 
-// bridge runs the wearer's phone until ctx ends. It presses the button for the first sign-in, and then calls ready.
+// bridge runs the wearer's phone until ctx ends. It presses the button for the first sign-in, and then calls ready. One press is
+// enough, because the pin has no picture yet.
 func (w *wearer) bridge(ctx context.Context, g *client.Gateway, ready func()) error {
 	ready = sync.OnceFunc(ready)
 	return phone.Run(ctx, phone.Config{
@@ -127,11 +144,13 @@ func (w *wearer) bridge(ctx context.Context, g *client.Gateway, ready func()) er
 				_ = w.folder().Do(ctx, host.Press()) // after a failure, the phone asks again
 			}
 		},
-		Entered: func(client.WearerID) { w.signedIn.Store(true); ready() },
+		Entered:  func(client.WearerID) { w.signedIn.Store(true); ready() },
+		Pictured: w.upToDate.Store,
 	})
 }
 
-// followFace records the gateway's face until ctx ends, and puts each newly unlocked background on the pin, as a wearer would in the app.
+// followFace records the gateway's face until ctx ends, and puts each newly unlocked background behind the pin's counters.
+// The wearer has a saved design, so that choice never replaces what they wear.
 func (w *wearer) followFace(ctx context.Context, logger *slog.Logger) {
 	var backgrounds uint32
 	for face, err := range w.Watch(ctx, 0) {
