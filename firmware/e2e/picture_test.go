@@ -16,6 +16,9 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"pinfold/art/enamel"
+	"pinfold/art/picture"
+	"pinfold/art/wearable"
 	"pinfold/client/link"
 	"pinfold/firmware/host"
 	pinv1 "pinfold/proto/pinfold/pin/v1"
@@ -45,11 +48,10 @@ const pinsInARow = `(async frames => {
 		c.fillText(caption, 0, 164);
 		c.translate(pitch, 0);
 	}
-	return canvas.toDataURL("image/webp", 0.82).split(",")[1];
+	return canvas.toDataURL("image/webp", 0.92).split(",")[1];
 })(%s)`
 
-// TestPinPicture takes docs/pictures/pin.webp. The pin really taps and counts the steps. The test, as its phone, sends the faces that the
-// Tokyo 2020 rules give for 5, 50 and 132 friends.
+// TestPinPicture takes docs/pictures/pin.webp. The test is the pin's phone, and draws the pictures as a gateway does.
 func TestPinPicture(t *testing.T) {
 	if *pictureFile == "" {
 		t.Skip("run make firmware-picture")
@@ -66,29 +68,36 @@ func TestPinPicture(t *testing.T) {
 		}
 		frames = append(frames, frame{caption, b.Bytes()})
 	}
-	p, friend := newPerson(t, host.Native), newPerson(t, host.Native)
+	p := newPerson(t, host.Native)
 	phone := p.phone(t)
 	if _, err := phone.SetTime(t.Context(), link.TimeOf(time.Date(2026, time.July, 24, 12, 0, 0, 0, time.UTC))); err != nil {
 		t.Fatal(err)
 	}
-	add("A tap", tapScreen(t, p, friend))
-	p.do(t, host.Press())
+	p.do(t, host.Accelerometer(host.Walk(7200))...)
+	face := pinv1.SetFace_builder{
+		Friends: 132, Medal: pinv1.Medal_MEDAL_SILVER, Backgrounds: 26, Background: "cycling", StepGoal: 10_000, KeepPicture: true,
+		NextBackground: "table-tennis", NextBackgroundName: "Table Tennis", NextBackgroundFriends: 3,
+	}
 	for _, f := range []struct {
 		caption string
-		walk    int
-		face    pinv1.SetFace_builder
+		worn    *image.RGBA
+		offer   bool
 	}{
-		{"A new background", 850, pinv1.SetFace_builder{Friends: 5, Background: "aquatics", NextBackground: "archery", NextBackgroundName: "Archery", NextBackgroundFriends: 5}},
-		{"A medal", 2400, pinv1.SetFace_builder{Friends: 50, Medal: pinv1.Medal_MEDAL_BRONZE, Background: "cycling", NextBackground: "fencing", NextBackgroundName: "Fencing", NextBackgroundFriends: 5}},
-		{"The day's steps", 7200, pinv1.SetFace_builder{Friends: 132, Medal: pinv1.Medal_MEDAL_SILVER, Background: "surfing", NextBackground: "table-tennis", NextBackgroundName: "Table Tennis", NextBackgroundFriends: 3}},
+		{"Your own design", wearable.Pin(foxDesign, nil, ""), false},
+		{"A rare pin, and an offer", wearable.Pin(enamel.ForPacedEdition(110), nil, "17/40"), true},
+		{"A background", wearable.Background("surfing", "Surfing", nil), false},
 	} {
-		f.face.StepGoal, f.face.Backgrounds = 10_000, f.face.Friends/5
-		p.do(t, host.Accelerometer(host.Walk(f.walk))...)
-		if _, err := phone.SetFace(t.Context(), f.face.Build()); err != nil {
+		face.OfferWaiting = f.offer
+		if _, err := phone.SetFace(t.Context(), face.Build()); err != nil {
+			t.Fatal(err)
+		}
+		if err := phone.SendPicture(t.Context(), picture.Encode(f.worn)); err != nil {
 			t.Fatal(err)
 		}
 		add(f.caption, p.screenshot(t))
 	}
+	p.do(t, host.Press())
+	add("Press for the counters", p.screenshot(t))
 	list, err := json.Marshal(frames)
 	if err != nil {
 		t.Fatal(err)
@@ -104,17 +113,4 @@ func TestPinPicture(t *testing.T) {
 	if err := os.WriteFile(*pictureFile, webp, 0o644); err != nil {
 		t.Fatal(err)
 	}
-}
-
-// tapScreen returns the display that announces a tap. The pin shows it only briefly, so a late screenshot is taken again.
-func tapScreen(t *testing.T, p, friend *person) (display image.Image) {
-	t.Helper()
-	air := newAir(t, host.AirConfig{}, p, friend)
-	eventually(t, "the screenshot shows the tap", func() (bool, string) {
-		tap(t, air, p, friend)
-		display = p.screenshot(t)
-		seen, err := p.Look(t.Context())
-		return err == nil && seen.Tap.String() == "friends!", fmt.Sprint(seen.Tap, err)
-	})
-	return display
 }
