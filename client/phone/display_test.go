@@ -162,7 +162,9 @@ func TestMarksEndWithTheSession(t *testing.T) {
 	withDisplay(t, func(f *displayFixture) {
 		f.start()
 		f.wantMarks(bothMarks)
-		f.gateway.Change(func() { f.gateway.ends = serve.Errorf(codes.Unauthenticated, gatewayv1.Reason_REASON_SESSION_ENDED, "finished") })
+		f.gateway.Change(func() {
+			f.gateway.ends = serve.Errorf(codes.Unauthenticated, gatewayv1.Reason_REASON_SESSION_ENDED, "finished")
+		})
 		f.gateway.leave()
 		f.wantMarks(marks{})
 	})

@@ -42,8 +42,8 @@ type Config struct {
 	// Press, if not nil, is called when the pin is waiting for a button press. The digits argument is the sign-in's six-digit confirmation
 	// code. The callback should display the code, and tell the wearer to press the button only if the pin shows the same code.
 	Press func(pin client.PinID, digits string)
-	// PressTwice, if not nil, is called instead of Press if the pin has a picture. The wearer must then press the button, wait two seconds
-	// and press it again. The pin's display also asks for the second press.
+	// PressTwice, if not nil, is called instead of Press if the wearer must press the button, wait two seconds and press it again.
+	// Only a pin with a picture asks for that, and its display also shows the instruction.
 	PressTwice func(pin client.PinID, digits string)
 	// Pictured, if not nil, is called with true when the pin has stored the picture of what its wearer wears. It is called with false when
 	// that picture has changed, and when the connection ends. It is never called if the pin or the gateway does not support pictures.

@@ -312,7 +312,7 @@ func awaitUpToDate(t *testing.T, said *output) {
 	})
 }
 
-// confirm answers a prompt with one press, or with the two that a pin with a picture needs.
+// confirm answers a prompt with one press, or with two if the pin has asked for them.
 func (p *person) confirm(t *testing.T, twice bool) {
 	t.Helper()
 	if !twice {

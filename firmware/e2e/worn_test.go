@@ -191,7 +191,7 @@ func (w *wearer) restart(t *testing.T, board host.Board) {
 
 func (w *wearer) wipe(t *testing.T) {
 	t.Helper()
-	_, err := w.phone(t).Wipe(t.Context(), func() { w.confirm(t, true) })
+	_, err := w.phone(t).Wipe(t.Context(), func() { w.do(t, host.Press()) })
 	eventtest.NoError(t, err)
 }
 
