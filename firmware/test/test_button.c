@@ -50,8 +50,9 @@ static void test_two_presses_confirm(void **state) {
 	assert_int_equal(rig.pin.screen.drawn.step, PROMPT_SECOND_PRESS);
 	assert_true(confirms_after(PHONE_SETTLE_MS));
 	rig_hear(&rig);
-	assert_int_equal(rig.count, 1);
+	assert_int_equal(rig.count, 2);
 	assert_int_equal(rig.answers[0].which_message, FROM(proof));
+	assert_int_equal(rig.answers[1].which_message, FROM(info)); /* announces the bond */
 	assert_int_equal(rig.pin.screen.drawn.page, FACE_PAGE_PICTURE);
 }
 
