@@ -108,7 +108,7 @@ var bayer = [4][4]int{{0, 8, 2, 10}, {12, 4, 14, 6}, {3, 11, 1, 9}, {15, 7, 13, 
 // dither rounds a colour to RGB565 with a threshold that depends on the position, which hides the steps in gradients.
 func dither(rgb []byte, x, y int) color.RGBA {
 	channel := func(value byte, bits int) uint8 {
-		sixteenths := (int(value)*16*(1<<bits-1) + 127) / 255
+		sixteenths := int(value-value>>bits) << (bits - 4) // whole levels for the colours that RGB565 has
 		level := (sixteenths + bayer[y%4][x%4]) / 16
 		return uint8(level<<(8-bits) | level>>(2*bits-8))
 	}

@@ -35,9 +35,10 @@ func mustDecode(t *testing.T, data []byte) *image.RGBA {
 	return img
 }
 
-func TestPureColoursAreExact(t *testing.T) {
+func TestDisplayColoursAreExact(t *testing.T) {
 	for name, img := range map[string]*image.RGBA{
 		"black":   paint(func(_, _ int) (r, g, b int) { return 0, 0, 0 }),
+		"plum":    paint(func(_, _ int) (r, g, b int) { return 24, 8, 16 }),
 		"white":   paint(func(_, _ int) (r, g, b int) { return 255, 255, 255 }),
 		"stripes": paint(func(x, y int) (r, g, b int) { return (x + y) / 7 % 2 * 255, x / 31 % 2 * 255, x * y / 99 % 2 * 255 }),
 	} {
@@ -108,7 +109,7 @@ func TestStoredPicture(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := fmt.Sprintf("%.8x", sha256.Sum256(mustDecode(t, data).Pix)); got != "67b353aa79e15655" {
+	if got := fmt.Sprintf("%.8x", sha256.Sum256(mustDecode(t, data).Pix)); got != "4010ae77a205db18" {
 		t.Errorf("the pixels have the hash %s", got)
 	}
 }

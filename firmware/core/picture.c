@@ -151,9 +151,9 @@ static bool read_row(struct reader *reader, const struct code *code, uint8_t *at
 	return true;
 }
 
-/* Converts a channel to sixteenths of an RGB565 level. */
-static uint32_t sixteenths(uint8_t value, uint32_t max_level) {
-	return (value * 16u * max_level + 127u) / 255u;
+/* Converts a channel to sixteenths of an RGB565 level. The colours that RGB565 has give whole levels, and so are not dithered. */
+static uint32_t sixteenths(uint32_t value, uint32_t bits) {
+	return (value - (value >> bits)) << (bits - 4);
 }
 
 /* Packs each colour into three fields of 10 bits, so that one addition dithers all its channels. */
@@ -163,7 +163,7 @@ static bool load_palette(uint32_t palette[COLOURS], const struct picture_source 
 		if (!read_at(picture, PALETTE_AT + 3 * i, rgb, sizeof rgb)) {
 			return false;
 		}
-		palette[i] = sixteenths(rgb[0], 31) << 20 | sixteenths(rgb[1], 63) << 10 | sixteenths(rgb[2], 31);
+		palette[i] = sixteenths(rgb[0], 5) << 20 | sixteenths(rgb[1], 6) << 10 | sixteenths(rgb[2], 5);
 	}
 	return true;
 }
