@@ -95,7 +95,15 @@ func TestBluetooth(t *testing.T) {
 	c.sees("Press your pin’s button if it shows the same")
 	alice.do(t, host.Press())
 	c.sees("Your pin is connected.")
-	before := alice.screenshot(t).Pix
+	c.awaitWearable("current")
+	counters := func() []byte {
+		alice.do(t, host.Press())
+		if _, err := alice.Look(t.Context()); err != nil { // the pin has then handled the press
+			t.Fatal(err)
+		}
+		return alice.screenshot(t).Pix
+	}
+	before := counters()
 
 	air := newAir(t, host.AirConfig{}, alice, bob, carol, dave)
 	tap(t, air, alice, bob)
@@ -103,7 +111,7 @@ func TestBluetooth(t *testing.T) {
 	c.sees("4 more friends for")
 	alice.do(t, host.Skip(10*time.Second)) // past "friends!"
 	eventually(t, "the pin shows the friend", func() (bool, string) {
-		return !bytes.Equal(alice.screenshot(t).Pix, before), "the picture is as before"
+		return !bytes.Equal(counters(), before), "the counters are as before"
 	})
 
 	own.takeAway(true)

@@ -25,6 +25,8 @@ import (
 const (
 	// mtu is the size of a write or notification that every link has room for.
 	mtu = 23 - 3
+	// largeWrite is the size of a write that a board with pictures must accept.
+	largeWrite = 244
 	// These are error codes of the Bluetooth Core Specification.
 	connectionTimeout, unlikelyError = 0x08, 0x0E
 	// clientConfiguration is the descriptor that a characteristic with notifications must have.
@@ -63,6 +65,8 @@ type peripheral struct {
 
 	away, hasService bool
 	conn             net.Conn // opened when the page subscribes to notifications
+	written          int      // bytes from the page
+	leaveAfter       int      // if not 0, the pin goes out of range once written reaches it
 }
 
 // startRadio gives the window's browser an adapter. Call it before the page loads.
@@ -182,11 +186,16 @@ func (r *radio) onCharacteristic(e bt.EventCharacteristicOperationReceived) {
 	case bt.CharacteristicOperationTypeUnsubscribeFromNotifications:
 		p.hangUp()
 	default:
-		if len(e.Data) > mtu || e.WriteType != bt.CharacteristicWriteTypeWriteWithResponse {
-			r.t.Errorf("got %s of %d bytes (%s), want a write with response of at most %d", e.Type, len(e.Data), e.WriteType, mtu)
+		if len(e.Data) > largeWrite || e.WriteType != bt.CharacteristicWriteTypeWriteWithResponse {
+			r.t.Errorf("got %s of %d bytes (%s), want a write with response of at most %d", e.Type, len(e.Data), e.WriteType, largeWrite)
 		}
 		if err = net.ErrClosed; p.conn != nil {
 			_, err = p.conn.Write(e.Data)
+		}
+		p.written += len(e.Data)
+		if p.leaveAfter > 0 && p.written >= p.leaveAfter {
+			p.leaveAfter, p.away = 0, true
+			defer p.disconnect()
 		}
 	}
 	response := bt.SimulateCharacteristicOperationResponseParams{CharacteristicID: e.CharacteristicID, Type: e.Type}
@@ -263,4 +272,17 @@ func (p *peripheral) takeAway(away bool) {
 	if p.away = away; away {
 		p.disconnect()
 	}
+}
+
+// leaveAt moves the pin out of range once the page has written this many bytes in all.
+func (p *peripheral) leaveAt(written int) {
+	p.radio.mu.Lock()
+	defer p.radio.mu.Unlock()
+	p.leaveAfter = written
+}
+
+func (p *peripheral) bytesWritten() int {
+	p.radio.mu.Lock()
+	defer p.radio.mu.Unlock()
+	return p.written
 }

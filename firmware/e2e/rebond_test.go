@@ -125,6 +125,7 @@ func TestPageBondsAgain(t *testing.T) {
 	c.sees(prompt)
 	alice.do(t, host.Press())
 	c.sees("5 more friends for")
+	c.awaitWearable("current") // with a picture, each later prompt needs two presses
 	c.run(`window.firstView = document.querySelector("main").firstChild`) // a new sign-in would rebuild the views
 
 	const asks, closed = `/\d{3} \d{3}/.test(document.querySelector("dialog[open]")?.innerText)`, `!document.querySelector("dialog")`
@@ -146,15 +147,16 @@ func TestPageBondsAgain(t *testing.T) {
 
 		r.takeAway(false)
 		c.await(asks)
-		c.sees(prompt)
+		c.sees("wait two seconds, then press it again")
 		r.takeAway(true)
 		c.await(closed)
 		r.takeAway(false)
 		c.await(asks)
-		alice.do(t, host.Press())
+		alice.confirm(t, true)
 		c.closeMeeting()
 		c.sees(fmt.Sprintf("%d more friends for", 4-i))
 		c.await(closed + ` && firstView.isConnected`)
+		c.awaitWearable("current")
 	}
 
 	r.takeAway(true)

@@ -55,6 +55,8 @@ export class Refused extends Error {
 		this.metadata = metadata;
 		/** When it can help to try again, in ms from now; 0 = the gateway did not say. */
 		this.retryAfterMs = retryAfterMs;
+		/** Whether the gateway lacks the method or its service. The code is then "unavailable". */
+		this.unimplemented = false;
 		/** The same may succeed later. Everything can be repeated without harm. */
 		this.passes = ["unavailable", "deadline_exceeded", "aborted"].includes(code) || code === "resource_exhausted" && !["", "TOO_MANY_PINS", "TOO_MANY_DEVICES"].includes(reason);
 	}
@@ -107,7 +109,9 @@ export async function post(method, headers, body, { token, signal, keepalive }) 
 		const remedy = await answer.text();
 		throw new Refused({ code: remedy.includes("--public-url") ? "unknown" : "unavailable", message: `HTTP 403: ${remedy}` });
 	}
-	throw fromConnect(await answer.json().catch(() => undefined), `HTTP ${answer.status}`);
+	const error = fromConnect(await answer.json().catch(() => undefined), `HTTP ${answer.status}`);
+	error.unimplemented = error.passes && [404, 501].includes(answer.status);
+	throw error;
 }
 
 /** What failed as a Refused, unless the caller ended it. @param {any} error @param {AbortSignal} [signal] */

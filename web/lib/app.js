@@ -144,7 +144,7 @@ export class App extends EventTarget {
 	/**
 	 * Opens a session, unless there is one. A new phone pin redeems its code; a new hardware pin is paired with a new wearer. It goes on while the gateway is away.
 	 * @param {object} [options]
-	 * @param {(digits: string) => void} [options.show] asks the person to press the pin's button, if it shows the same six digits
+	 * @param {(digits: string, twice?: boolean) => void} [options.show] asks the person to press the pin's button, if it shows the same six digits
 	 * @param {(request: Message) => Promise<Message>} [options.begin] calls BeginPairing in another way, as for another pin of a wearer
 	 * @param {AbortSignal} [options.signal]
 	 * @throws {Refused} such as UNKNOWN_PIN or RETIRED_PIN, or what the pin's prove throws
@@ -225,11 +225,11 @@ export class App extends EventTarget {
 	 * @template {keyof Methods} M
 	 * @param {M} method
 	 * @param {Methods[M]["request"]} [request]
-	 * @param {Options} [options]
+	 * @param {Options & { optional?: boolean }} [options] if an optional call fails, the app does not count as offline
 	 * @returns {Promise<Methods[M]["response"]>}
 	 * @throws {Refused} or the reason of the signal
 	 */
-	async call(method, request, { signal, keepalive } = {}) {
+	async call(method, request, { signal, keepalive, optional } = {}) {
 		for (let again = false;; again = true) {
 			const token = await this.#token();
 			try {
@@ -238,6 +238,7 @@ export class App extends EventTarget {
 				this.#heard();
 				return said;
 			} catch (failure) {
+				if (optional && failure instanceof Refused && failure.passes && !failure.reason) throw failure;
 				const error = await this.#failed(failure, token);
 				if (again || !noToken(error)) throw error;
 			}

@@ -1,117 +1,37 @@
 /** A pin that is a device, over Bluetooth: docs/reference/phone-link.md. */
 
 import words from "../words/companion.js";
-import { Pauses, Refused, call, sleep } from "./api.js";
-import { equal, join, number, toHex, toText } from "./bytes.js";
+import { Pauses, Refused, call, onWake, sleep } from "./api.js";
+import { Link, LinkEnded, NOT_PRESSED, REPLACED, read, service } from "./bluetooth-link.js";
+import { toHex, toText } from "./bytes.js";
 import { MEDALS } from "./medals.js";
 import { KnownPin, ofWindow } from "./pin.js";
 import { digits, pinOf, readProof, verify } from "./statement.js";
 import { change } from "./store.js";
 import { ask } from "./ui/dialog.js";
 import { h, redraw } from "./ui/draw.js";
-import { fieldsOf, message, varint } from "./wire.js";
+import { message, varint } from "./wire.js";
 
 /**
  * @typedef {import("./api.js").Message} Message
  * @typedef {import("./pin.js").Does} Does
- * @typedef {any} Device a BluetoothDevice, of which TypeScript does not know
- * @typedef {{ [number: number]: any }} Fields of a message of the pin
+ * @typedef {import("./bluetooth-link.js").Device} Device
+ * @typedef {import("./bluetooth-link.js").Fields} Fields
+ * @typedef {{ keepPicture: boolean, packWaiting: boolean, offerWaiting: boolean }} Flags as in SetFace
  */
 
-/** The service that carries the link, what a phone writes to, and by what the pin answers. */
-const [service, toPin, fromPin] = ["07", "08", "09"].map(n => `3f17d2${n}-8643-46df-a487-62d9de3951a3`);
-/** So many bytes are written at once. Every link takes them, and no browser says how many more this one would. */
-const piece = 20;
-/** How long a part of an answer may take, and one that a person presses the button for, in ms. */
-const patience = 5_000, pressPatience = 75_000;
+/** How long a response may take if it needs a press of the button, in ms. */
+const pressPatience = 75_000;
 /** Requests, by their fields in ToPin. */
-const HELLO = 2, SET_TIME = 3, FETCH = 4, ACKNOWLEDGE = 5, PROVE = 6, SET_FACE = 7, MAY_DROP = 10, RETIRE = 11;
-/** Faults: the button was not pressed for this phone, and another phone has asked for it. */
-const NOT_PRESSED = 2n, REPLACED = 3n;
+const HELLO = 2, SET_TIME = 3, FETCH = 4, ACKNOWLEDGE = 5, PROVE = 6, SET_FACE = 7, MAY_DROP = 10, RETIRE = 11, PUT_PICTURE = 12;
 
 /** How many failed connections are reported as an error. The first attempt often fails on a real radio. */
 const maxAttempts = 3;
 
 const bluetooth = /** @type {any} */ (navigator).bluetooth;
 
-/** @param {Uint8Array} bytes @returns {Fields} */
-const read = bytes => Object.fromEntries(fieldsOf(bytes));
-
 /** Returns the Info in a response, if it has one. @param {Fields} response @returns {Fields | undefined} */
 const infoOf = ({ 2: info }) => info && read(info);
-
-/** The CRC-32 of IEEE 802.3, as it stands in a frame. @param {Uint8Array} bytes */
-function crcOf(bytes) {
-	let crc = -1;
-	for (const byte of bytes) {
-		crc ^= byte;
-		for (let i = 0; i < 8; i++) crc = crc >>> 1 ^ (crc & 1 && 0xEDB88320);
-	}
-	return number(4, ~crc);
-}
-
-/** @param {Uint8Array} bytes */
-const frame = bytes => join([0x7E], [...bytes, ...crcOf(bytes)].flatMap(b => b === 0x7E || b === 0x7D ? [0x7D, b ^ 0x20] : b), [0x7E]);
-
-/** The message of what stood between two flags; an empty one if it was spoiled. @param {number[]} held */
-function unframe(held) {
-	const bytes = Uint8Array.from(held.flatMap((b, i) => b === 0x7D ? [] : held[i - 1] === 0x7D ? b ^ 0x20 : b)), said = bytes.subarray(0, -4);
-	return equal(bytes.subarray(-4), crcOf(said)) ? said : said.subarray(0, 0);
-}
-
-/**
- * Opens the link, and returns what makes a request on it, and resolves with the first thing that take makes of a part of the answer. The
- * cause of its error is the fault that the pin names; without one the link has ended.
- * @param {Device} device @param {(said: Fields) => void} unasked hears what the pin says by itself
- */
-async function open(device, unasked) {
-	const found = await (await device.gatt.connect()).getPrimaryService(service);
-	const to = await found.getCharacteristic(toPin), from = await found.getCharacteristic(fromPin);
-	/** @type {Map<number, (said: Fields) => void>} */
-	const asked = new Map([[0, unasked]]);
-	let [last] = crypto.getRandomValues(new Uint32Array(1)); // the pin may still answer a phone that was there before
-	let writing = Promise.resolve();
-	/** @type {number[]} */
-	let held = [];
-	from.addEventListener("characteristicvaluechanged", () => {
-		for (const byte of new Uint8Array(from.value.buffer, from.value.byteOffset, from.value.byteLength)) {
-			if (byte !== 0x7E) {
-				if (held.length < 2 * 516) held.push(byte); // a message and its CRC, all escaped
-			} else if (held.length) {
-				const said = read(unframe(held));
-				held = [];
-				asked.get(Number(said[1] ?? 0))?.(said);
-			}
-		}
-	});
-	await from.startNotifications();
-	/** @template T @param {number} what @param {Uint8Array} request @param {(said: Fields) => T | undefined} take @returns {Promise<T>} */
-	return (what, request, take, within = patience) => {
-		const number = last = last % 0xFFFF_FFFF + 1, bytes = frame(message(number, ...Array(what - 2), request));
-		const { promise, resolve, reject } = /** @type {PromiseWithResolvers<T>} */ (Promise.withResolvers());
-		const end = () => {
-			reject(new Error("the link to the pin has ended"));
-			device.gatt.disconnect();
-		};
-		let late = setTimeout(end, within);
-		device.addEventListener("gattserverdisconnected", end);
-		asked.set(number, said => {
-			clearTimeout(late);
-			late = setTimeout(end, within);
-			const taken = take(said);
-			if (said[8]) reject(new Error("the pin does not do that", { cause: read(said[8])[1] }));
-			else if (taken !== undefined) resolve(taken);
-		});
-		writing = writing.then(async () => {
-			for (let i = 0; i < bytes.length; i += piece) await to.writeValueWithResponse(bytes.slice(i, i + piece));
-		}).catch(end);
-		return promise.finally(() => {
-			clearTimeout(late);
-			device.removeEventListener("gattserverdisconnected", end);
-			asked.delete(number);
-		});
-	};
-}
 
 const medalOf = (medal = "") => Math.max(MEDALS.indexOf(medal), 0);
 const zigzag = (n = 0) => n < 0 ? -2 * n - 1 : 2 * n;
@@ -121,10 +41,11 @@ const drawable = (name = "") => /^[ -~]{0,32}$/.test(name) ? name : "";
 /** A gateway's time and zone in the words of the link. @param {Message} said */
 const timeOf = ({ timeMs, zone }) => message(Number(timeMs), zigzag(zone?.offsetQuarters), zone?.nextSlot, zigzag(zone?.nextOffsetQuarters));
 
-/** Its face. @param {Message} face */
-const faceOf = ({ friends, medal, background, backgrounds, nextBackground: next, nextMedal, today, stepGoal, backgroundName, thresholds }) => message(
+/** Its face. @param {Message} face @param {Flags} flags */
+const faceOf = ({ friends, medal, background, backgrounds, nextBackground: next, nextMedal, today, stepGoal, backgroundName, thresholds }, flags) => message(
 	friends, medalOf(medal), background, backgrounds, next?.background, next?.friendsMore, medalOf(nextMedal?.medal), nextMedal?.friendsMore,
-	today?.steps, Date.parse(today?.day) / 86_400_000, stepGoal, drawable(backgroundName), drawable(next?.name), thresholds?.friendsPerBackground);
+	today?.steps, Date.parse(today?.day) / 86_400_000, stepGoal, drawable(backgroundName), drawable(next?.name), thresholds?.friendsPerBackground,
+	Number(flags.keepPicture), Number(flags.packWaiting), Number(flags.offerWaiting));
 
 /** A dialog that asks for a press on the pin, with the digits that the pin displays. */
 function pressPrompt() {
@@ -139,11 +60,11 @@ function pressPrompt() {
 
 	const content = () => h("h2", { onmount }, `${digits.slice(0, 3)} ${digits.slice(3)}`);
 	return {
-		/** @param {string} displayed */
-		show(displayed) {
+		/** @param {string} displayed @param {boolean} [twice] */
+		show(displayed, twice) {
 			digits = displayed;
 			if (dialog?.open) redraw();
-			else void ask({ title: words.press, content, cancel: words.close });
+			else void ask({ title: twice ? words.pressTwice : words.press, content, cancel: words.close });
 		},
 		hide: () => dialog?.close(),
 	};
@@ -151,7 +72,7 @@ function pressPrompt() {
 
 /**
  * A pin on the other end of Bluetooth. While the page is open its link comes back by itself.
- * Event: "link", when that has come or gone.
+ * Events: "link", when that has come or gone; "reset", when the pin has restarted or bonded during a link.
  * @implements {Does}
  */
 export class BluetoothPin extends KnownPin {
@@ -159,11 +80,17 @@ export class BluetoothPin extends KnownPin {
 	static offered = !!bluetooth;
 	/** Whether there is a link. */
 	near = false;
+	/** As in Info. It is undefined before the first link. @type {number | undefined} */
+	pictureFormat;
 	#device = /** @type {Device} */ (undefined);
-	/** @type {Awaited<ReturnType<typeof open>>} */
-	#ask = () => Promise.reject(new Error("there was no link to the pin yet"));
-	/** What it is to show. @type {[what: number, request?: Uint8Array] | undefined} */
+	/** @type {Link | undefined} */
+	#link;
+	/** @type {Link["request"]} */
+	#ask = (...request) => this.#link?.request(...request) ?? Promise.reject(new LinkEnded());
+	/** What it is to show. @type {Message | "retired" | undefined} */
 	#shows;
+	/** @type {Flags} */
+	#flags = { keepPicture: true, packWaiting: false, offerWaiting: false };
 	#over = new AbortController();
 	/** Stops the connection attempts to the current device. */
 	#leave = new AbortController();
@@ -214,6 +141,7 @@ export class BluetoothPin extends KnownPin {
 		this.#device?.gatt.disconnect();
 		[this.#device, this.#leave] = [device, new AbortController()];
 		const signal = AbortSignal.any([this.#over.signal, this.#leave.signal]);
+		this.#claim(device, signal);
 		for (let pauses = new Pauses(), attempts = 1; !signal.aborted; attempts++, await sleep(pauses.next(), signal)) {
 			try {
 				await this.#meet(device, signal);
@@ -237,6 +165,24 @@ export class BluetoothPin extends KnownPin {
 		report?.(new DOMException("another device was chosen", "NotFoundError"));
 	}
 
+	/**
+	 * Makes other tabs disconnect, because tabs share one connection and would corrupt each other's frames. A tab connects again when it is shown.
+	 * @param {Device} device @param {AbortSignal} signal ends the claim
+	 */
+	#claim(device, signal) {
+		const tabs = new BroadcastChannel(`pinfold bluetooth ${device.id}`);
+		signal.addEventListener("abort", () => tabs.close());
+		tabs.postMessage("claimed");
+		tabs.onmessage = () => {
+			this.#leave.abort();
+			this.#leave = new AbortController();
+			this.#device = undefined;
+			device.gatt.disconnect();
+			this.#turn(false);
+			onWake(() => void this.#stay(device), AbortSignal.any([this.#over.signal, this.#leave.signal]));
+		};
+	}
+
 	/** @param {boolean} near */
 	#turn(near) {
 		this.near = near;
@@ -245,25 +191,34 @@ export class BluetoothPin extends KnownPin {
 
 	/** Sees that it is this pin, and tells it what it may have forgotten. @param {Device} device @param {AbortSignal} signal */
 	async #meet(device, signal) {
-		const request = await open(device, ({ 2: info }) => {
+		const link = new Link(device, ({ 2: info }) => {
 			if (!info || !this.near) return;
 			this.dispatchEvent(new Event("news"));
 			if (!read(info)[3]) void this.#update(false); // it has no clock: it has restarted, or has only now bonded with this phone
 		});
-		const { 2: publicKey, 3: clockSet } = await request(HELLO, message(), infoOf), id = await pinOf(publicKey);
+		await link.open();
+		const { 2: publicKey, 3: clockSet, 13: pictureFormat = 0 } = await link.request(HELLO, message(), infoOf), id = await pinOf(publicKey);
 		signal.throwIfAborted();
 		if (this.id && this.id !== id) throw new Refused({ reason: "WRONG_PIN" }); // someone else's, or wiped
 		Object.assign(this, { name: id, id, publicKey });
-		this.#ask = request;
+		this.pictureFormat = Number(pictureFormat);
+		if (this.pictureFormat) link.tryLargeWrites(this.#link);
+		this.#link = link;
 		await this.#update(clockSet);
-		if (!device.gatt.connected) throw new Error("the link to the pin has ended");
+		if (!device.gatt.connected) throw new LinkEnded();
 	}
 
 	/** Sends the time and the face. @param {unknown} clockSet whether the pin has a time */
 	async #update(clockSet) {
 		const games = await call("GetGames", {}, { signal: AbortSignal.timeout(3_000) }).catch(() => ({ timeMs: Date.now(), zone: { offsetQuarters: -new Date().getTimezoneOffset() / 15 }, own: true }));
 		if (!("own" in games) || !clockSet) await this.#tell(SET_TIME, timeOf(games)); // or else the pin's may be the better one
-		if (this.#shows) await this.#tell(...this.#shows);
+		await this.#sendFace();
+		if (this.near) this.dispatchEvent(new Event("reset"));
+	}
+
+	async #sendFace() {
+		if (this.#shows === "retired") await this.#tell(RETIRE);
+		else if (this.#shows) await this.#tell(SET_FACE, faceOf(this.#shows, this.#flags));
 	}
 
 	/** Returns what the pin says of itself; nothing if it does not take that, or the link ends, after which it hears all again. @param {number} what @param {Uint8Array} [request] @returns {Promise<Fields>} */
@@ -304,7 +259,7 @@ export class BluetoothPin extends KnownPin {
 			signal?.throwIfAborted();
 			const said = await this.#ask(PROVE, message(challenge), ({ 4: proof, 5: press }) => {
 				if (press && toText(read(press)[1]) !== own) return REPLACED;
-				if (press) show?.(own); // a press before does not count
+				if (press) show?.(own, !!read(press)[2]); // a press before does not count
 				return proof && read(proof);
 			}, pressPatience).catch(error => error.cause);
 			if (said === REPLACED) throw new Refused({ reason: "OTHER_PHONE" });
@@ -340,9 +295,24 @@ export class BluetoothPin extends KnownPin {
 
 	/** @type {Does["show"]} */
 	async show(face) {
-		this.#shows = face ? [SET_FACE, faceOf(face)] : [RETIRE];
-		await this.#tell(...this.#shows);
+		this.#shows = face ?? "retired";
+		await this.#sendFace();
 		if (face) await this.#tell(SET_TIME, timeOf(face)); // one comes every quarter of an hour at least
+	}
+
+	/** Sends the face again if its flags have changed. @param {Flags} flags */
+	setFlags(flags) {
+		if (JSON.stringify(flags) === JSON.stringify(this.#flags)) return;
+		this.#flags = flags;
+		void this.#sendFace();
+	}
+
+	/** Sends a PutPicture after all other requests. @param {import("./bluetooth-link.js").Body} body @param {AbortSignal} signal */
+	async putPicture(body, signal) {
+		if (!this.#link) throw new LinkEnded();
+		const progress = await this.#link.requestWhenIdle(PUT_PICTURE, body, response => response[9], signal);
+		const { 1: stored, 2: offset = 0, 3: waitMs = 0 } = read(progress);
+		return { stored: !!stored, offset: Number(offset), waitMs: Number(waitMs) };
 	}
 
 	/** @override */

@@ -15,7 +15,7 @@ import { generateKey } from "./support.js";
  *
  * A pin, be it in software or a device. Event: "news", when it holds something new.
  * @typedef {object} Does
- * @property {(challenge: Uint8Array, signal?: AbortSignal, show?: (digits: string) => void) => Promise<Signed>} prove signs a
+ * @property {(challenge: Uint8Array, signal?: AbortSignal, show?: (digits: string, twice?: boolean) => void) => Promise<Signed>} prove signs a
  * challenge, once its button was pressed, for which it shows the challenge's digits, and has the app show them
  * @property {(most: number, after?: number) => Promise<Held[]>} fetch what the pin holds, in the order of numbers; after is the last one before
  * @property {(done: number[], later: number[]) => Promise<void>} acknowledge lets the pin forget what a gateway has answered for; what it

@@ -128,6 +128,7 @@ export class Actions {
 	async eraseMe() {
 		const { wearer = "" } = this.#app;
 		await this.#app.consent("erase", wearer, "EraseMe", {});
+		await this.#pin.show(); // a hardware pin then deletes its picture
 		await this.#app.forget();
 		await (await this.#pin.phonePin())?.forget();
 		await this.#pin.forget();

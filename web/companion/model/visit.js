@@ -2,6 +2,7 @@
 
 import { Refused } from "../../lib/api.js";
 import { App, isRetired } from "../../lib/app.js";
+import { BluetoothPin } from "../../lib/bluetooth.js";
 import { carry } from "../../lib/courier.js";
 import { SoftwarePin } from "../../lib/pin.js";
 import { setPublicURL } from "../../lib/site.js";
@@ -18,6 +19,7 @@ import { Store } from "./store.js";
 import { Sync, allTopics } from "./sync.js";
 import { Taps } from "./taps.js";
 import { Trading } from "./trading.js";
+import { Wearable } from "./wearable.js";
 
 /**
  * @import { Audience, Friend, Update } from "../../lib/messages.js"
@@ -56,6 +58,8 @@ export class Visit {
 		this.trading = new Trading(app, this.store);
 		this.certificates = new Certificates(app, this.store);
 		this.signs = new Signs(this);
+		/** Absent unless the page is signed in with a hardware pin. */
+		this.wearable = pin instanceof BluetoothPin ? new Wearable(this, pin) : undefined;
 		/** Absent if the wearer has no phone pin in this browser. */
 		this.taps = phone && new Taps(phoneApp, phone, this.store, this.outbox);
 		this.#sync = new Sync(app, this.store, allTopics.filter(topic => topic !== "requests" || phone === pin));
@@ -122,6 +126,7 @@ export class Visit {
 		const saved = new SavedScans(this, signal);
 		if (this.taps) syncNaming(this, this.taps);
 		carry(app, pin, signal).catch(report);
+		this.wearable?.run();
 		if (phone && phone !== pin) this.#runPhonePin(phone, report).catch(report);
 		return this.#sync.run(signal, (update, first) => {
 			if (first) saved.restart();
@@ -138,6 +143,7 @@ export class Visit {
 	#applied(update, first) {
 		const { face } = this.store.state;
 		if (update.games) setPublicURL(update.games);
+		if (update.brand) this.wearable?.setBrandVersion(update.versions.brand);
 		if (face && (first || update.face)) void this.pin.show({ ...face, timeMs: update.timeMs });
 		if (first || update.requests || update.friends || update.account) this.taps?.review();
 		if (first) this.outbox.flush();

@@ -18,6 +18,7 @@ import { download, downloadHelp } from "./download.js";
 import { drawProof } from "./proof.js";
 import { recapLink } from "./schedule.js";
 import { actionButton, failure } from "./screen.js";
+import { wearableNote, wearableStatus } from "./wearable.js";
 import { ribbonOf, shownPin, wear, wearStatus } from "./wearing.js";
 
 /**
@@ -106,6 +107,8 @@ function drawGallery(visit, { backgrounds }) {
 	const ids = brand.name ? brand.collectibles.map(({ id }) => id) : [...held];
 	return [
 		h("h2", {}, words.backgrounds, " ", h("small", {}, `${ids.filter(id => held.has(id)).length} / ${ids.length}`)),
+		held.size > 0 && wearableNote(visit, "background"),
+		held.size > 0 && wearableStatus(visit),
 		h("ul", { className: "gallery felt" }, ids.map(id => drawBackground(visit, id, held))),
 	];
 }

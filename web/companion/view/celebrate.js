@@ -12,6 +12,7 @@ import { serialize } from "../model/serialize.js";
 import { backgroundStatus, medalName, shareMedal } from "./awards.js";
 import { find } from "./screen.js";
 import { completedText, drawCompleted, takeCompleted } from "./trade-complete.js";
+import { showsPictures, wearableNote, wearableStatus } from "./wearable.js";
 import { ribbonOf, wear, wearStatus, wornDesign } from "./wearing.js";
 
 /** @param {string} id of an award @returns {id is import("../model/actions.js").Medal} */
@@ -96,6 +97,8 @@ export function celebrations(visit) {
 		h("p", {}, h("small", {}, titleOf(id)), h("strong", {}, h("bdi", {}, nameOf(id)))),
 		isMedal(id) ? shareMedal({ visit, medal: id }) : useButton(id));
 
+	const drawWearable = () => showsPictures(visit) && h("li", { className: "wearing" }, wearableNote(visit, "background"), wearableStatus(visit));
+
 	const drawBanner = () => h("aside", {
 		className: document.hidden ? "celebration paused" : "celebration",
 		ariaLabel: words.newAwards,
@@ -103,7 +106,7 @@ export function celebrations(visit) {
 		onanimationend: event => event.target === event.currentTarget && close(),
 		onkeydown: event => event.key === "Escape" && close(),
 	},
-	h("ul", {}, completed.map(page => drawCompleted(visit, page)), shown.map(drawAward)),
+	h("ul", {}, completed.map(page => drawCompleted(visit, page)), shown.map(drawAward), !!choice && drawWearable()),
 	button("×", { ariaLabel: `${words.close}: ${words.newAwards}`, run: close }));
 
 	// Screen readers announce changes only in a live region that already exists.

@@ -14,14 +14,16 @@ import { setDesign } from "../model/outbox.js";
 import { allMedals, medalName } from "./awards.js";
 import { actionMenu, problem } from "./screen.js";
 import { wearLink } from "./wear.js";
+import { wearableNote, wearableStatus } from "./wearable.js";
 import { ownCopy, ribbonOf, wear, wearStatus, wornDesign } from "./wearing.js";
 
 /**
  * @import { Parts } from "../../lib/enamel.js"
  * @import { Design, GetAwardsResponse } from "../../lib/messages.js"
+ * @import { Child } from "../../lib/ui/draw.js"
  * @typedef {{ name: string, parts: Partial<Design>, locked?: boolean }} Option parts is what choosing it changes
  * @typedef {{ part: keyof typeof words.parts, options: Option[], hint?: string }} Row
- * @typedef {{ row: Row, design: Partial<Design>, wearer: string, choose: (parts: Partial<Design>) => void }} RowProps
+ * @typedef {{ row: Row, design: Partial<Design>, wearer: string, note: Child, choose: (parts: Partial<Design>) => void }} RowProps
  */
 
 /** @type {Record<string, Record<string, string>>} */
@@ -68,7 +70,8 @@ const choiceRow = component((/** @type {RowProps} */ _) => {
 	return props => h("fieldset", {},
 		h("legend", {}, words.parts[props.row.part], " ", h("span", { ariaHidden: "true" }, chosenIn(props.row, props.design)?.name)),
 		h("div", { className: "strip", ondraw: reveal }, props.row.options.map(option => drawOption(option, props))),
-		h("small", {}, props.row.hint));
+		h("small", {}, props.row.hint),
+		props.note);
 });
 
 /** The unlocked backgrounds, and the next ones to earn. @param {GetAwardsResponse | undefined} awards @returns {Row} */
@@ -116,6 +119,7 @@ export function design(visit) {
 	let submitted = false;
 
 	const refusal = () => outbox.get(setDesign)?.refused;
+	const hasDraft = () => !!catalogue.value && !has(completeDesign(catalogue.value, wornDesign(visit), app.wearer), draft);
 
 	/** @param {Partial<Design>} parts */
 	function choose(parts) {
@@ -140,7 +144,7 @@ export function design(visit) {
 		if (refused) return refused.reason === "NOT_EARNED" ? words.notEarned : words.refusedPin;
 		const copy = ownCopy(visit);
 		if (copy) return tradeWords.wornInstead({ name: `\u2068${copy.name}\u2069` });
-		if (catalogue.value && !has(completeDesign(catalogue.value, wornDesign(visit), app.wearer), draft)) return words.notWorn;
+		if (hasDraft()) return words.notWorn;
 		const state = wearStatus(visit);
 		if (state === "waiting") return words.wornOffline;
 		return submitted && state === "saved" ? words.worn : words.everyoneGetsOne;
@@ -161,13 +165,15 @@ export function design(visit) {
 		const shown = parts ? completeDesign(parts, edited, wearer) : edited;
 		const rows = parts ? rowsOf(parts, store.state.awards) : [];
 		const ariaLabel = rows.flatMap(row => chosenIn(row, shown)?.name ?? []).join(", ");
+		const noteFor = (/** @type {Row} */ row) => row.part === "background" && wearableNote(visit, "background");
 		return h("section", { className: "design" },
 			h("div", { className: "heading" }, h("h1", {}, words.myPin), wearLink()),
 			h("div", { className: "stage" },
 				h("div", { className: "showcase", role: "img", ariaLabel }, pinImage({ design: shown, wearer })),
-				h("p", { role: "status", className: refusal() && "error" }, statusText())),
+				h("p", { role: "status", className: refusal() && "error" }, statusText()),
+				wearableStatus(visit, { draft: hasDraft() || !!refusal() })),
 			parts && h("div", { className: "choices" },
-				rows.map(row => choiceRow({ key: row.part, row, design: shown, wearer, choose })),
+				rows.map(row => choiceRow({ key: row.part, row, design: shown, wearer, note: noteFor(row), choose })),
 				drawMenu(parts, edited)));
 	}
 

@@ -65,9 +65,9 @@ export const welcome = (notice, offer) => new Promise(resolve => {
 export async function digitsScreen(pin) {
 	if (!(pin instanceof BluetoothPin)) return undefined;
 	await loadViews(); // they define the element
-	return (/** @type {string} */ digits) => {
+	return (/** @type {string} */ digits, twice = false) => {
 		const onmount = (/** @type {{ show(scene: string, digits: string): void }} */ display) => display.show("prove", digits);
-		screen(() => [heading(words.press), h("pinfold-face", { onmount })]);
+		screen(() => [heading(twice ? words.pressTwice : words.press), h("pinfold-face", { onmount })]);
 	};
 }
 

@@ -1,17 +1,14 @@
 /** Steps, day by day. */
 
-import { SoftwarePin } from "../../lib/pin.js";
 import { h, withProps } from "../../lib/ui/draw.js";
 import { locale } from "../../lib/words.js";
 import words from "../../words/awards.js";
 import { bar } from "./bar.js";
 import { pinDisplay } from "./display.js";
 import { board } from "./leaderboard.js";
+import { hasHardware } from "./wearable.js";
 
 const date = new Intl.DateTimeFormat(locale, { weekday: "short", day: "numeric", month: "short", timeZone: "UTC" });
-
-/** Reports whether the account has an active hardware pin, on this phone or another. @param {import("../model/visit.js").Visit} visit */
-const hasHardware = ({ pin, store }) => !(pin instanceof SoftwarePin) || !!store.state.account?.pins.some(other => other.hardware && !other.retired);
 
 /** Reports whether the wearer has a step counter, or had one. @param {import("../model/visit.js").Visit} visit */
 export const countsSteps = visit => hasHardware(visit) || !!visit.store.state.days?.days.length;

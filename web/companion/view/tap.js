@@ -25,6 +25,7 @@ import { actionButton } from "./screen.js";
 import { suggestion } from "./suggestions.js";
 import { pinSwap } from "./swap.js";
 import { offersLine } from "./trade-home.js";
+import { wearableStatus } from "./wearable.js";
 import { ownPinImage } from "./wearing.js";
 import { friendPin } from "./worn-copy.js";
 
@@ -119,7 +120,7 @@ export function tap(visit) {
 		const card = met.draw();
 		// It leads the screen unless there is a QR code, because each visit starts with Reconnect.
 		const hardware = !(pin instanceof SoftwarePin)
-			&& h("div", { className: "hardware panel" }, !offer && pinLink, pinDisplay(visit), device(pin));
+			&& h("div", { className: "hardware panel" }, !offer && pinLink, pinDisplay(visit), device(pin), wearableStatus(visit, { besideLink: true }));
 		return h("section", { className: "tap" },
 			h("h1", { className: "unseen" }, words.views.tap),
 			handoverNotice(visit),

@@ -6,6 +6,7 @@ import words from "../../words/trading.js";
 import { isOwned } from "../model/editions.js";
 import { actionMenu } from "./screen.js";
 import { canTrade } from "./trade-supply.js";
+import { wearableNote, wearableStatus } from "./wearable.js";
 
 /**
  * @import { Entry } from "../model/editions.js"
@@ -13,14 +14,16 @@ import { canTrade } from "./trade-supply.js";
  */
 
 /** Wears the lowest number, because trades take the highest. @param {Visit} visit @param {Entry} entry */
-function wearControl({ trading }, { id, numbers: [number], worn }) {
+function wearControl(visit, { id, numbers: [number], worn }) {
 	const control = worn
 		? { label: words.takeOff, className: "take-off", copy: undefined }
 		: { label: words.wearCopy({ n: number }), className: "wear-copy", copy: { edition: id, number } };
 	const { label, className, copy } = control;
 	return h("div", { className: "copy-choice" },
-		actionMenu(action => button(label, { action, className, subject: `${className} ${id} ${number}`, run: () => trading.wear(copy) })),
-		h("small", { role: "status" }, worn ? words.wornMeans : words.wearMeans));
+		actionMenu(action => button(label, { action, className, subject: `${className} ${id} ${number}`, run: () => visit.trading.wear(copy) })),
+		h("small", { role: "status" }, worn ? words.wornMeans : words.wearMeans),
+		wearableNote(visit, "number"),
+		wearableStatus(visit, { shown: !!worn }));
 }
 
 /** @param {Visit} visit @param {Entry} entry */
