@@ -388,7 +388,7 @@ RELEASED_BUILDS := build/released/$(BEFORE_PICTURES)
 
 firmware-smoke: firmware ## Tap two pins under QEMU, compare the display with its golden pictures, and run released flash, firmware and board layers
 	$(FIRMWARE) $(addprefix $(RELEASED_BUILDS)/,pin board board.elf)
-	$(RUN) 'TestTap$$/qemu|TestWornPicture/qemu|TestFace$$/native|TestReleasedBoardLayer|TestReleasedFirmware|TestReleasedWipe|TestDemoPins' -tags firmware ./firmware/e2e \
+	$(RUN) 'TestTap$$/qemu|TestBluetoothPicture|TestWornPicture/qemu|TestFace$$/native|TestReleasedBoardLayer|TestReleasedFirmware|TestReleasedWipe|TestDemoPins' -tags firmware ./firmware/e2e \
 		-released-builds ../$(RELEASED_BUILDS)
 	$(RUN) TestPin -tags firmware ./cmd/test/compat
 

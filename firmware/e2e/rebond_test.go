@@ -125,7 +125,7 @@ func TestPageBondsAgain(t *testing.T) {
 	c.sees(prompt)
 	alice.do(t, host.Press())
 	c.sees("5 more friends for")
-	c.awaitWearable("current") // with a picture, each later prompt needs two presses
+	c.awaitWearable("current")                                            // with a picture, each later prompt needs two presses
 	c.run(`window.firstView = document.querySelector("main").firstChild`) // a new sign-in would rebuild the views
 
 	const asks, closed = `/\d{3} \d{3}/.test(document.querySelector("dialog[open]")?.innerText)`, `!document.querySelector("dialog")`
