@@ -12,6 +12,7 @@ static void expire_first_press(struct confirm *confirm, uint32_t now_ms) {
 }
 
 void confirm_begin(struct confirm *confirm, bool twice) {
+	confirm->twice = twice;
 	if (confirm->browsing) {
 		set_step(confirm, PROMPT_WAIT);
 	} else {
@@ -52,7 +53,7 @@ void confirm_poll(struct confirm *confirm, uint32_t now_ms) {
 	uint32_t idle_ms = now_ms - confirm->pressed_ms;
 	if (confirm->browsing && idle_ms >= CONFIRM_SERIES_MS) {
 		confirm->browsing = false;
-		set_step(confirm, PROMPT_FIRST_PRESS);
+		confirm_begin(confirm, confirm->twice);
 	}
 	expire_first_press(confirm, now_ms);
 	bool seen = confirm->shown == confirm->step && now_ms - confirm->shown_ms >= PHONE_SETTLE_MS;

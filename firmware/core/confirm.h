@@ -15,6 +15,7 @@
 struct confirm {
 	enum prompt_step step;  /* what the prompt asks for */
 	enum prompt_step shown; /* what the display shows */
+	bool twice;             /* the prompt needs two presses */
 	bool armed;             /* the next press completes the step */
 	bool browsing;          /* a series of presses for the counters is in progress */
 	uint32_t shown_ms;      /* when the display changed */

@@ -87,6 +87,10 @@ void display_choose(struct display *display, struct face_view *view, const struc
 }
 
 void display_shown(struct display *display, const struct face_view *view, uint32_t now_ms) {
+	if (now_ms - display->marked_ms >= DISPLAY_MARKS_MS) {
+		display->pack_waiting = display->offer_waiting = false;
+	}
+
 	bool page_shown = !face_has_scene(view);
 	bool same_page = page_shown && display->page_shown && display->page == view->page;
 	if (same_page && view->page != FACE_PAGE_PICTURE) {

@@ -12,9 +12,13 @@
 #define DISPLAY_AWARD_MS 4000u
 #define DISPLAY_RETRY_MS 30000u /* the counters replace a picture that could not be read */
 
+/* A connected phone sends a face at least once in each local day, which can have 25 hours. */
+#define DISPLAY_MARKS_MS (26u * 3600000u)
+
 /* All zeros is the initial state. Nothing here survives a restart. */
 struct display {
 	bool pack_waiting, offer_waiting;
+	uint32_t marked_ms;                      /* when a phone last set the marks */
 	bool has_baseline;                       /* a phone has sent a face since the last boot or wipe */
 	char won[FACE_SPORT_MAX + 1];            /* the new background, or empty if it is unknown */
 	char won_name[FACE_SPORT_MAX + 1];

@@ -72,7 +72,7 @@ static bool stands(const struct phone *phone, uint32_t now_ms) {
 /* tell lets the phone know that the pin waits for a press now. */
 static void tell(struct phone *phone) {
 	phone->press_request = phone->prompt_request;
-	phone->press.twice = phone->confirm.step != PROMPT_SINGLE_PRESS;
+	phone->press.twice = phone->confirm.twice;
 	memcpy(phone->press.digits, phone->digits, sizeof phone->digits);
 }
 
@@ -292,7 +292,7 @@ static void replace(struct phone *phone) {
 	clear(phone);
 	/* No stranger can start a prompt on a trusted link, and programs that drive such a pin press once. */
 	bool radio = phone->peer.kind != HAL_PHONE_TRUSTED;
-	confirm_begin(&phone->confirm, radio && phone->port.has_picture(phone->port.ctx));
+	confirm_begin(&phone->confirm, radio && (phone->confirm.browsing || phone->port.has_picture(phone->port.ctx)));
 }
 
 static void ask_wipe(struct phone *phone, uint32_t request, uint32_t now_ms) {

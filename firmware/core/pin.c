@@ -337,6 +337,7 @@ static bool phone_set_face(void *ctx, const pinfold_pin_v1_SetFace *m) {
 	take_face(pin, &face);
 	pin->display.pack_waiting = m->pack_waiting;
 	pin->display.offer_waiting = m->offer_waiting;
+	pin->display.marked_ms = hal_millis();
 	if (!m->keep_picture) {
 		picture_store_remove(&pin->pictures);
 	}

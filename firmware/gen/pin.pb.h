@@ -126,9 +126,9 @@ typedef struct _pinfold_pin_v1_SetFace {
     /* Whether this phone keeps the pin's picture up to date with `PutPicture`. If this field is false, the pin deletes
  its picture, which could otherwise show a pin that the wearer no longer has. */
     bool keep_picture;
-    /* Whether the wearer has a pack to open. The pin shows a mark until the next `SetFace` or restart. */
+    /* Whether the wearer has a pack to open. The pin shows a mark for at most 26 hours, or until it restarts. */
     bool pack_waiting;
-    /* Whether the wearer has an offer to answer. The pin shows a mark until the next `SetFace` or restart. */
+    /* Whether the wearer has an offer to answer. The pin shows a mark for at most 26 hours, or until it restarts. */
     bool offer_waiting;
 } pinfold_pin_v1_SetFace;
 
@@ -279,8 +279,8 @@ typedef struct _pinfold_pin_v1_PressButton {
  shows six digits derived from the challenge that it sent. The wearer checks that the phone and the pin show the
  same digits. */
     char digits[7];
-    /* Whether the wearer must press the button twice, about two seconds apart. A pin with a picture requires this,
- because a single press may be meant to show its counters. */
+    /* Whether the wearer must press the button twice, about two seconds apart. A pin with a picture requires this over a
+ radio, because a single press may be meant to show its counters. */
     bool twice;
 } pinfold_pin_v1_PressButton;
 

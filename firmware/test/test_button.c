@@ -85,8 +85,7 @@ static void test_presses_for_the_counters_on_a_trusted_link(void **state) {
 		rig_send(&rig, &wipe);
 		assert_false(confirms_after(early_ms == 0 ? SETTLED_MS : early_ms));
 		assert_false(confirms_after(SETTLED_MS));
-		rig_wait(&rig, CONFIRM_SERIES_MS);
-		assert_needs_two_presses();
+		assert_true(confirms_after(CONFIRM_SERIES_MS + RIG_FRAME_MS));
 	}
 }
 

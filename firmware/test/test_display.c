@@ -170,6 +170,20 @@ static void test_marks_are_not_saved(void **state) {
 	assert_true(shows_picture());
 }
 
+static void test_marks_expire_without_a_phone(void **state) {
+	(void)state;
+	face.pack_waiting = true;
+	for (int day = 0; day < 2; day++) {
+		send_face();
+		rig.board.millis += 25u * 3600000u;
+		settle();
+		assert_int_equal(covered_bands(), 0x0E);
+	}
+	rig.board.millis += 3600000u;
+	settle();
+	assert_true(shows_picture());
+}
+
 static void test_warning_covers_the_picture(void **state) {
 	(void)state;
 	while (store_dropped(&rig.pin.store) == 0) {
@@ -245,6 +259,7 @@ int main(void) {
 		cmocka_unit_test_setup(test_restart_repeats_no_award, setup),
 		cmocka_unit_test_setup(test_counters_do_not_redraw_the_picture, setup),
 		cmocka_unit_test_setup(test_marks_are_not_saved, setup),
+		cmocka_unit_test_setup(test_marks_expire_without_a_phone, setup),
 		cmocka_unit_test_setup(test_warning_covers_the_picture, setup),
 		cmocka_unit_test_setup(test_broken_flash_takes_over, setup),
 		cmocka_unit_test_setup(test_picture_replaced_mid_frame, setup),

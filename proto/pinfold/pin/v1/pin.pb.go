@@ -1899,9 +1899,9 @@ type SetFace_builder struct {
 	// Whether this phone keeps the pin's picture up to date with `PutPicture`. If this field is false, the pin deletes
 	// its picture, which could otherwise show a pin that the wearer no longer has.
 	KeepPicture bool
-	// Whether the wearer has a pack to open. The pin shows a mark until the next `SetFace` or restart.
+	// Whether the wearer has a pack to open. The pin shows a mark for at most 26 hours, or until it restarts.
 	PackWaiting bool
-	// Whether the wearer has an offer to answer. The pin shows a mark until the next `SetFace` or restart.
+	// Whether the wearer has an offer to answer. The pin shows a mark for at most 26 hours, or until it restarts.
 	OfferWaiting bool
 }
 
@@ -2791,8 +2791,8 @@ type PressButton_builder struct {
 	// shows six digits derived from the challenge that it sent. The wearer checks that the phone and the pin show the
 	// same digits.
 	Digits string
-	// Whether the wearer must press the button twice, about two seconds apart. A pin with a picture requires this,
-	// because a single press may be meant to show its counters.
+	// Whether the wearer must press the button twice, about two seconds apart. A pin with a picture requires this over a
+	// radio, because a single press may be meant to show its counters.
 	Twice bool
 }
 
