@@ -37,7 +37,6 @@ type contact struct {
 
 	hasPictures bool // the pin supports PutPicture
 	cache       *displayCache
-	lastFace    *pinv1.SetFace
 }
 
 // connect serves one connection to the pin, until it ends.

@@ -13,6 +13,7 @@ import (
 
 	"pinfold/client"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	pinv1 "pinfold/proto/pinfold/pin/v1"
 )
 
 // marksTimeout limits how long the first face of a connection waits for the marks. Sending it without them would make them flicker.
@@ -25,6 +26,8 @@ var displayTopics = []client.Topic{
 // displayCache outlives a connection to the pin. It is not stored.
 type displayCache struct {
 	wearer  client.WearerID
+	pin     client.PinID
+	face    *pinv1.SetFace // as last sent to that pin
 	marks   marks
 	picture *gatewayv1.GetWornPictureResponse
 }
@@ -80,7 +83,9 @@ func (d *display) watchState(ctx context.Context) error {
 	for failures := 0; ; failures++ {
 		for state, err := range d.session.Updates(ctx, client.State{}, displayTopics...) {
 			if client.ReasonOf(err) == gatewayv1.Reason_REASON_RATE_LIMITED {
-				break // quick retries would use up the rate limit of the face stream
+				// Poll instead, and slowly: quick retries would use up the rate limit of the face stream.
+				d.checkPicture()
+				break
 			}
 			switch {
 			case err == nil:
@@ -140,7 +145,7 @@ func (d *display) show(ctx context.Context, m marks) error {
 	set.SetKeepPicture(!d.noPictures)
 	set.SetPackWaiting(m.pack)
 	set.SetOfferWaiting(m.offer)
-	if d.inputs == nil || !proto.Equal(set, d.lastFace) {
+	if d.inputs == nil || !proto.Equal(set, d.cache.face) {
 		if err := d.setFace(ctx, set); err != nil {
 			return err
 		}
@@ -148,18 +153,22 @@ func (d *display) show(ctx context.Context, m marks) error {
 	d.seq.Store(max(d.face.GetSeq(), d.state.Seq))
 	if inputs := pictureInputsOf(d.face, d.state); d.inputs == nil || inputs != *d.inputs {
 		d.inputs = &inputs
-		select {
-		case d.stale <- struct{}{}:
-		default:
-		}
+		d.checkPicture()
 	}
 	return nil
+}
+
+func (d *display) checkPicture() {
+	select {
+	case d.stale <- struct{}{}:
+	default:
+	}
 }
 
 // clearMarks removes the marks after the session has ended, because nothing would update them.
 func (p *contact) clearMarks(ctx context.Context) {
 	p.cache.marks = marks{}
-	if set := p.lastFace; set.GetPackWaiting() || set.GetOfferWaiting() {
+	if set := p.cache.face; p.cache.pin == p.pin && (set.GetPackWaiting() || set.GetOfferWaiting()) {
 		set.SetPackWaiting(false)
 		set.SetOfferWaiting(false)
 		_ = p.setFace(ctx, set) // the connection is about to be closed

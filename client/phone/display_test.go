@@ -169,3 +169,35 @@ func TestMarksEndWithTheSession(t *testing.T) {
 		f.wantMarks(marks{})
 	})
 }
+
+func TestMarksEndWithASessionThatEndedOutOfRange(t *testing.T) {
+	withDisplay(t, func(f *displayFixture) {
+		f.start()
+		f.wantMarks(bothMarks)
+		f.gateway.EndAll()
+		f.pin.HangUp()
+		f.wantMarks(marks{}, bothMarks) // the fake pin confirms the next sign-in
+	})
+}
+
+func TestPictureFollowsSlowlyAtAFullGateway(t *testing.T) {
+	withDisplay(t, func(f *displayFixture) {
+		full := serve.Errorf(codes.ResourceExhausted, gatewayv1.Reason_REASON_RATE_LIMITED, "full")
+		f.gateway.updatesErr = full
+		f.start()
+		elapse(time.Hour)
+		f.gateway.Change(func() { f.gateway.picture, f.gateway.pictureErr = pictureOf(2), full })
+		elapse(slowBackoff.Max + 2*time.Minute)
+		f.gateway.Change(func() {
+			if f.gateway.pictureErr = nil; f.gateway.downloads > 40 {
+				t.Errorf("the phone made %d calls to a full gateway", f.gateway.downloads)
+			}
+		})
+		elapse(slowBackoff.Max + time.Minute)
+		f.pin.Change(func() {
+			if !slices.Equal(f.pictured, []bool{true, false, true}) {
+				t.Errorf("got the reports %v, want one update", f.pictured)
+			}
+		})
+	})
+}

@@ -41,7 +41,7 @@ func (p *contact) watchFaces(ctx context.Context, show func(*gatewayv1.Face) err
 
 // setFace sends a face. It only logs a rejection, so that delivery continues.
 func (p *contact) setFace(ctx context.Context, face *pinv1.SetFace) error {
-	p.lastFace = face
+	p.cache.pin, p.cache.face = p.pin, face
 	err := p.same(p.link.SetFace(ctx, face))
 	if _, ok := errors.AsType[*link.FaultError](err); ok && !needsBond(err) || errors.Is(err, link.ErrTooLarge) {
 		p.Logger.Warn("the pin rejected the face", "error", err)

@@ -112,6 +112,8 @@ func (s *pictureSender) download(ctx context.Context) error {
 		known := s.cache.picture.GetId()
 		response, err := s.session.WornPicture(ctx, known, s.seq.Load())
 		switch {
+		case client.ReasonOf(err) == gatewayv1.Reason_REASON_RATE_LIMITED:
+			return errors.New("the gateway is busy") // not transient for persist, whose quick retries would add to the load
 		case err != nil:
 			return err
 		case len(response.GetId()) == 0:
