@@ -29,7 +29,7 @@ var audiences = []audience{
 	},
 	{
 		title: "Pins and phones",
-		intro: `A phone that carries a hardware pin's statements needs only ~GatewayService~. It signs in with ~BeginPairing~ and ~PairPin~,
+		intro: `To carry a hardware pin's statements, a phone needs only ~GatewayService~. It signs in with ~BeginPairing~ and ~PairPin~,
 			or later with ~BeginSession~ and ~OpenSession~. It then uploads with ~Deliver~, and passes each face from ~WatchFace~ to the pin.
 			docs/reference/phone-link.md gives the steps.`,
 		pinLink: true,
