@@ -135,7 +135,8 @@ servers-test: ## Test behind nginx and Caddy, ACME against Pebble, and cosigning
 	$(RUN) 'TestProxy|TestACME|TestWitness' $(QUICK) -tags servers,browser -timeout 10m -parallel $$(($(CORES) * 2)) ./cmd/test/browser ./cmd/test/e2e
 
 # These packages start no goroutines.
-SEQUENTIAL := . ./art ./art/enamel ./art/internal/raster ./art/wearable ./firmware/test/% ./internal/domain/fact ./internal/domain/kv \
+SEQUENTIAL := . ./art ./art/enamel ./art/internal/raster ./art/picture ./art/wearable \
+	./firmware/test/% ./internal/domain/fact ./internal/domain/kv \
 	./internal/domain/ranking ./internal/domain/roster ./internal/domain/rules ./internal/domain/statement ./internal/input/table \
 	./internal/input/text ./internal/input/typed ./internal/organiser/attendees% ./internal/organiser/letter \
 	./internal/organiser/report ./internal/organiser/rulesfile ./internal/organiser/sheets ./internal/organiser/slips ./internal/organiser/surname \
@@ -385,10 +386,11 @@ firmware-fuzz: ## Fuzz C against Go (FUZZTIME)
 # The last release whose firmware and bridge have no pictures.
 BEFORE_PICTURES := 7c49fcf
 RELEASED_BUILDS := build/released/$(BEFORE_PICTURES)
+PICTURE_TESTS := TestWornPicture/qemu|TestPictureTraffic/native|TestBluetoothPicture|TestDemoPins
 
-firmware-smoke: firmware ## Tap two pins under QEMU, compare the display with its golden pictures, and run released flash, firmware and board layers
+firmware-smoke: firmware ## Tap under QEMU, send pictures from each phone, check the display, and run released flash, firmware and board layers
 	$(FIRMWARE) $(addprefix $(RELEASED_BUILDS)/,pin board board.elf)
-	$(RUN) 'TestTap$$/qemu|TestBluetoothPicture|TestWornPicture/qemu|TestFace$$/native|TestReleasedBoardLayer|TestReleasedFirmware|TestReleasedWipe|TestDemoPins' -tags firmware ./firmware/e2e \
+	$(RUN) 'TestTap$$/qemu|TestFace$$/native|$(PICTURE_TESTS)|TestReleased(BoardLayer|Firmware|Wipe)' -tags firmware ./firmware/e2e \
 		-released-builds ../$(RELEASED_BUILDS)
 	$(RUN) TestPin -tags firmware ./cmd/test/compat
 

@@ -174,7 +174,7 @@ func TestMarksEndWithASessionThatEndedOutOfRange(t *testing.T) {
 	withDisplay(t, func(f *displayFixture) {
 		f.start()
 		f.wantMarks(bothMarks)
-		f.gateway.EndAll()
+		f.gateway.Change(f.gateway.EndAll)
 		f.pin.HangUp()
 		f.wantMarks(marks{}, bothMarks) // the fake pin confirms the next sign-in
 	})
