@@ -136,6 +136,9 @@ func (g *Gateway) Restart(options ...Option) {
 func (g *Gateway) config() server.Config {
 	g.T.Helper()
 	listen := func(address string) net.Listener {
+		_, port, err := net.SplitHostPort(address)
+		eventtest.NoError(g.T, err)
+		porttest.AwaitRelease(g.T, port)
 		l, err := serve.Listen(address)
 		eventtest.NoError(g.T, err)
 		return l
