@@ -1,7 +1,7 @@
 /** A pin that is a device, over Bluetooth: docs/reference/phone-link.md. */
 
 import words from "../words/companion.js";
-import { Pauses, Refused, call, onWake, sleep } from "./api.js";
+import { Pauses, Refused, call, sleep } from "./api.js";
 import { Link, LinkEnded, NOT_PRESSED, REPLACED, read, service } from "./bluetooth-link.js";
 import { toHex, toText } from "./bytes.js";
 import { MEDALS } from "./medals.js";
@@ -80,9 +80,11 @@ export class BluetoothPin extends KnownPin {
 	static offered = !!bluetooth;
 	/** Whether there is a link. */
 	near = false;
-	/** As in Info. It is undefined before the first link. @type {number | undefined} */
+	/** As in the last Info, or undefined if this browser has not stored it. @type {number | undefined} */
 	pictureFormat;
 	#device = /** @type {Device} */ (undefined);
+	/** The device, while another tab has claimed it. @type {Device} */
+	#yielded;
 	/** @type {Link | undefined} */
 	#link;
 	/** @type {Link["request"]} */
@@ -109,6 +111,7 @@ export class BluetoothPin extends KnownPin {
 		const kept = await ofWindow();
 		if (!kept?.device) return undefined;
 		const pin = new BluetoothPin(kept), devices = await bluetooth?.getDevices?.().catch(() => []) ?? [];
+		pin.pictureFormat = kept.pictureFormat;
 		const device = devices.find((/** @type {Device} */ known) => known.id === kept.device);
 		if (device) void pin.#stay(device);
 		return pin;
@@ -129,7 +132,7 @@ export class BluetoothPin extends KnownPin {
 			throw await bluetooth.getAvailability() ? error : new Refused({ reason: "NO_LINK" }); // a missing adapter looks like a cancellation
 		});
 		await new Promise((resolve, reject) => void this.#stay(device, error => error ? reject(error) : resolve(undefined)));
-		await change(c => c.put(["pin", this.id], { publicKey: this.publicKey, device: device.id }));
+		await change(c => c.put(["pin", this.id], { publicKey: this.publicKey, device: device.id, pictureFormat: this.pictureFormat }));
 	}
 
 	/**
@@ -166,21 +169,26 @@ export class BluetoothPin extends KnownPin {
 	}
 
 	/**
-	 * Makes other tabs disconnect, because tabs share one connection and would corrupt each other's frames. A tab connects again when it is shown.
+	 * Makes other tabs disconnect, because tabs share one connection and would corrupt each other's frames.
 	 * @param {Device} device @param {AbortSignal} signal ends the claim
 	 */
 	#claim(device, signal) {
+		this.#yielded = undefined;
 		const tabs = new BroadcastChannel(`pinfold bluetooth ${device.id}`);
 		signal.addEventListener("abort", () => tabs.close());
 		tabs.postMessage("claimed");
 		tabs.onmessage = () => {
 			this.#leave.abort();
-			this.#leave = new AbortController();
+			this.#yielded = device;
 			this.#device = undefined;
 			device.gatt.disconnect();
 			this.#turn(false);
-			onWake(() => void this.#stay(device), AbortSignal.any([this.#over.signal, this.#leave.signal]));
 		};
+	}
+
+	/** Takes the link back if another tab has claimed it. */
+	reclaim() {
+		if (this.#yielded) void this.#stay(this.#yielded);
 	}
 
 	/** @param {boolean} near */

@@ -1,7 +1,7 @@
 /** The picture and the marks of a hardware pin. */
 
 import { setDesign } from "../companion/model/outbox.js";
-import { wearableNote, wearableStatus } from "../companion/view/wearable.js";
+import { erasureWarnings, wearableNote, wearableStatus } from "../companion/view/wearable.js";
 import { SoftwarePin } from "../lib/pin.js";
 import { drawNow, mount } from "../lib/ui/draw.js";
 import { message } from "../lib/wire.js";
@@ -114,6 +114,8 @@ test("released firmware", async () => {
 	await pin.fetch(1);
 	equal([visit.wearable.status, gateway.calls, largeWrites(), device.requests.includes(PUT_PICTURE)], ["unsupported", [], 0, false]);
 	ok(!wearableNote(visit, "number"), "a note describes a picture");
+	await pin.takeUp();
+	equal((await pin.constructor.ofWindow()).pictureFormat, 0);
 });
 
 test("a released gateway, which is then upgraded", async () => {
@@ -154,10 +156,18 @@ test("a second tab takes the link, until the first is shown", async () => {
 	const second = await connect();
 	await until(() => !pin.reconnects && second.near);
 	equal(visit.wearable.status, "disconnected");
+	equal(erasureWarnings(visit).length, 1);
+	Object.defineProperty(document, "hidden", { value: true, configurable: true });
+	dispatchEvent(new Event("online"));
+	ok(!pin.reconnects, "a hidden tab took the link");
+	delete document.hidden;
 	device.stored = device.transfer.name = 9;
 	document.dispatchEvent(new Event("visibilitychange"));
 	await until(() => !second.reconnects && device.stored === 1);
 	await reaches("current");
+	equal(erasureWarnings(visit), []);
+	document.dispatchEvent(new Event("visibilitychange"));
+	ok(!second.reconnects, "a pin without a visit took the link");
 });
 
 test("marks, and erasure", async () => {

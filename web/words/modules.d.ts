@@ -1145,7 +1145,7 @@ declare module "*/words/wear.js" {
 
 declare module "*/words/wearable.js" {
 	const words: {
-		"notes": Phrases<"background" | "counters" | "number">;
+		"notes": Phrases<"background" | "counters" | "erase" | "number">;
 		"status": Phrases<"checking" | "current" | "disconnected" | "elsewhere" | "failed" | "offline" | "paused" | "sending" | "unsupported">;
 	};
 	export default words;

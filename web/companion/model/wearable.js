@@ -8,7 +8,8 @@ import { setDesign } from "./outbox.js";
 
 /**
  * @import { Picture, Progress } from "../../lib/bluetooth-picture.js"
- * @typedef {"checking" | "sending" | "paused" | "current" | "disconnected" | "offline" | "failed" | "unsupported" | "oldGateway" | "finished"} Status
+ * @typedef {"checking" | "sending" | "paused" | "current" | "disconnected" | "offline" | "failed"
+ *     | "unknown" | "unsupported" | "oldGateway" | "finished"} Status
  */
 
 /** The wait after a failure, or after a gateway without GetWornPicture. */
@@ -50,6 +51,7 @@ export class Wearable {
 
 	/** @returns {Status} */
 	get status() {
+		if (this.#pin.pictureFormat === undefined) return "unknown";
 		if (this.#pin.pictureFormat === 0) return "unsupported";
 		if (!this.#keepPicture) return "oldGateway";
 		if (this.#status === "finished") return "finished";
@@ -67,6 +69,7 @@ export class Wearable {
 		for (const type of ["link", "reset"]) this.#pin.addEventListener(type, () => this.#followLink(), { signal });
 		app.addEventListener("online", retryIfOffline, { signal });
 		onWake(retryIfOffline, signal);
+		onWake(() => document.hidden || this.#pin.reclaim(), signal);
 		const timer = setInterval(() => this.#sendMarks(), marksEveryMs);
 		signal.addEventListener("abort", () => {
 			clearInterval(timer);

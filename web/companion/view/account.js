@@ -13,7 +13,7 @@ import { signInAddress } from "../model/email.js";
 import { handoverFlag } from "./browsers.js";
 import { untilClosingMs } from "./schedule.js";
 import { actionButton, actionMenu, dateTime, describe } from "./screen.js";
-import { wearableStatus } from "./wearable.js";
+import { deviceStatus } from "./wearable.js";
 
 /**
  * @import { AccountPin, AccountState, Act } from "../../lib/messages.js"
@@ -104,7 +104,7 @@ function deviceRow(visit, device) {
 	return h("li", { key: id },
 		h("span", {}, name, retired && ` (${words.removed})`, h("br"), h("small", {}, `${howAdded(device)} · ${dateTime(pairedMs)}`)),
 		!retired && !isHere && actionButton(label, { className: "danger", ariaLabel: `${label}: ${name} ${grouped(id)}`, subject: id, run: retire }),
-		hardware && !retired && (id === visit.pin.id || !visit.wearable) && wearableStatus(visit));
+		hardware && !retired && (id === visit.pin.id || !visit.wearable) && deviceStatus(visit));
 }
 
 /** The account's phones and pins. @param {Visit} visit */

@@ -30,6 +30,7 @@ import { actionButton, actionMenu, dateTime, erasedFlag } from "./screen.js";
 import { isLoading, pageRow, subpage } from "./subpage.js";
 import { allowTradingButton } from "./trade-allow.js";
 import { wearLink } from "./wear.js";
+import { erasureWarnings } from "./wearable.js";
 import { ownPin } from "./wearing.js";
 
 /**
@@ -40,13 +41,15 @@ import { ownPin } from "./wearing.js";
 const texts = waitingWords.awaited;
 
 /** What the wearer can always ask for: the data, and to be erased. @param {Visit} visit */
-export function rights({ actions, app }) {
+export function rights(visit) {
+	const { actions, app } = visit;
+
 	async function exportData() {
 		download("rights", { name: "pinfold.json", type: "application/json", content: toText(await actions.exportMe()) });
 	}
 
 	async function erase() {
-		const lines = [...words.eraseMeans, words.recordKeeps];
+		const lines = [...words.eraseMeans, words.recordKeeps, ...erasureWarnings(visit)];
 		if (!await confirmDanger({ title: words.eraseAsk, lines, confirm: words.eraseNow, cancel: words.no })) return;
 		const { wearer = "" } = app;
 		await actions.eraseMe();

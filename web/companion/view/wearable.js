@@ -26,7 +26,7 @@ export const hasHardware = ({ pin, store }) => !(pin instanceof SoftwarePin) || 
 function statusOf(visit) {
 	if (visit.finished || !hasHardware(visit)) return undefined;
 	const status = visit.wearable?.status ?? "elsewhere";
-	return status === "oldGateway" || status === "finished" ? undefined : status;
+	return status === "unknown" || status === "oldGateway" || status === "finished" ? undefined : status;
 }
 
 /** Reports whether the wearer has a hardware pin that shows pictures, as far as this page knows. @param {Visit} visit */
@@ -71,5 +71,15 @@ const statusLine = component((/** @type {Options & { visit: Visit }} */ first) =
 	};
 });
 
-/** @param {Visit} visit @param {Options} [options] */
-export const wearableStatus = (visit, options) => statusOf(visit) && statusLine({ visit, ...options });
+/** The status of the pin that this page connects to. @param {Visit} visit @param {Options} [options] */
+export const wearableStatus = (visit, options) => visit.wearable && statusOf(visit) && statusLine({ visit, ...options });
+
+/** The status in the list of devices, which includes a pin that another phone connects to. @param {Visit} visit */
+export const deviceStatus = visit => statusOf(visit) && statusLine({ visit });
+
+/** Returns a warning if an erasure cannot reach the pin's picture. @param {Visit} visit @returns {string[]} */
+export function erasureWarnings(visit) {
+	if (visit.signal.aborted) return []; // the pin was reported lost, so nobody can connect it
+	const status = statusOf(visit);
+	return status === "disconnected" || status === "elsewhere" ? [words.notes.erase] : [];
+}
