@@ -386,11 +386,12 @@ firmware-fuzz: ## Fuzz C against Go (FUZZTIME)
 # The last release whose firmware and bridge have no pictures.
 BEFORE_PICTURES := 7c49fcf
 RELEASED_BUILDS := build/released/$(BEFORE_PICTURES)
+RELEASED_TESTS := TestReleasedBoardLayer|TestReleasedFirmware|TestReleasedWipe
 PICTURE_TESTS := TestWornPicture/qemu|TestPictureTraffic/native|TestBluetoothPicture|TestDemoPins
 
 firmware-smoke: firmware ## Tap under QEMU, send pictures from each phone, check the display, and run released flash, firmware and board layers
 	$(FIRMWARE) $(addprefix $(RELEASED_BUILDS)/,pin board board.elf)
-	$(RUN) 'TestTap$$/qemu|TestFace$$/native|$(PICTURE_TESTS)|TestReleased(BoardLayer|Firmware|Wipe)' -tags firmware ./firmware/e2e \
+	$(RUN) 'TestTap$$/qemu|TestFace$$/native|$(PICTURE_TESTS)|$(RELEASED_TESTS)' -tags firmware ./firmware/e2e \
 		-released-builds ../$(RELEASED_BUILDS)
 	$(RUN) TestPin -tags firmware ./cmd/test/compat
 

@@ -70,7 +70,7 @@ func (s *pictureSender) updateToLatest(ctx context.Context) error {
 			return err
 		case <-s.stale:
 			cancel()
-			<-done
+			<-done //nolint:errcheck // the next attempt meets any lasting error again
 		}
 	}
 }

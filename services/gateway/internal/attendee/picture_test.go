@@ -30,10 +30,6 @@ func pinPicture(d *cardv1.Design, uploaded []byte, serial string) []byte {
 	return picture.Encode(wearable.Pin(profile.DesignFromProto(d), uploaded, serial))
 }
 
-func backgroundPicture(id, name string, uploaded []byte) []byte {
-	return picture.Encode(wearable.Background(id, name, uploaded))
-}
-
 func (c collector) defaultPicture() []byte {
 	return pinPicture(profile.DesignToProto(enamel.Default(c.ID())), nil, "")
 }
@@ -85,6 +81,9 @@ func TestPictureOfDesign(t *testing.T) {
 	t.Parallel()
 	f := &fair{at: startTwo(t)}
 	const id = "keynote" // has no built-in art, so its picture depends on its name
+	backgroundPicture := func(name string, uploaded []byte) []byte {
+		return picture.Encode(wearable.Background(id, name, uploaded))
+	}
 	f.at[0].ChangeRules(t, func(r *fact.Rules) {
 		r.FriendsPerBackground, r.Sports = 1, r.Sports[:1]
 		r.Sports[0].ID, r.Sports[0].English = id, "Keynote"
@@ -99,11 +98,11 @@ func TestPictureOfDesign(t *testing.T) {
 	f.pictureAfter(ann, "a chosen background", "face", func() []byte {
 		_, err := f.at[0].API.ChooseBackground(t.Context(), gatewayv1.ChooseBackgroundRequest_builder{Wearer: ann.ID(), Background: id}.Build())
 		eventtest.NoError(t, err)
-		return backgroundPicture(id, "Keynote", nil)
+		return backgroundPicture("Keynote", nil)
 	})
 	f.pictureAfter(ann, "a renamed background", "brand", func() []byte {
 		f.at[0].ChangeRules(t, func(r *fact.Rules) { r.Sports[0].English = "Opening talk" })
-		return backgroundPicture(id, "Opening talk", nil)
+		return backgroundPicture("Opening talk", nil)
 	})
 	f.pictureAfter(ann, "the default design, once saved", "design", func() []byte {
 		return pinPicture(ann.design(cardv1.Design_builder{}), nil, "")
@@ -111,10 +110,10 @@ func TestPictureOfDesign(t *testing.T) {
 	var fox *cardv1.Design
 	f.pictureAfter(ann, "a design's background", "design", func() []byte {
 		fox = ann.design(cardv1.Design_builder{Motif: "fox", Background: id})
-		return backgroundPicture(id, "Opening talk", nil)
+		return backgroundPicture("Opening talk", nil)
 	})
 	f.pictureAfter(ann, "the organiser's picture", "brand", func() []byte {
-		return backgroundPicture(id, "Opening talk", f.upload(t, "picture/"+id))
+		return backgroundPicture("Opening talk", f.upload(t, "picture/"+id))
 	})
 	f.pictureAfter(ann, "a revoked background", "design", func() []byte {
 		_, err := f.at[0].OperatorWith(t, "direct").RevokeBackground(t.Context(), ann.Wearer(), id, logv1.Revocation_REVOCATION_ERROR)
