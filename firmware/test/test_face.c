@@ -25,6 +25,7 @@ struct golden {
 
 static const struct golden goldens[] = {
 #include "face_goldens.h"
+#include "pin_only_goldens.h"
 };
 
 #define GOLDENS (sizeof goldens / sizeof goldens[0])

@@ -1,0 +1,12 @@
+/* Like face_goldens.h, but for the screens that only the pin draws. The web pages have no marks, awards or prompt steps. */
+{"marks", {.face = {.friends = 1234, .medal = FACE_GOLD, .background = "fencing", .backgrounds = 33}, .pack_waiting = true, .offer_waiting = true}, 0xacdd35c1},
+{"named-marks", {.face = {.friends = 52, .background = "x", .background_name = "Wheelchair basketball"}, .pack_waiting = true, .offer_waiting = true}, 0xf88786b3},
+{"offer-full-picture", {.page = FACE_PAGE_PICTURE, .offer_waiting = true, .full = true}, 0x7a7d2087},
+{"new-medal", {.page = FACE_PAGE_MEDAL, .face = {.medal = FACE_BRONZE}}, 0xa1f34a73},
+{"new-background", {.page = FACE_PAGE_BACKGROUND, .face = {.background = "surfing", .background_name = "Surfing"}}, 0xf65885ca},
+{"new-named", {.page = FACE_PAGE_BACKGROUND, .face = {.background = "x", .background_name = "Go, the game of the black stones"}}, 0x020736e6},
+{"new-unknown", {.page = FACE_PAGE_BACKGROUND}, 0xe6ce10e8},
+{"prove-wait", {.prompt = PHONE_PROVE, .step = PROMPT_WAIT, .digits = "042137"}, 0x1d300ac4},
+{"prove-again", {.prompt = PHONE_PROVE, .step = PROMPT_SECOND_PRESS, .digits = "042137"}, 0x1f6378ea},
+{"wipe-wait", {.prompt = PHONE_WIPE, .step = PROMPT_WAIT}, 0x72cecfea},
+{"wipe-again", {.prompt = PHONE_WIPE, .step = PROMPT_SECOND_PRESS}, 0xce518b61},
