@@ -65,6 +65,8 @@ func (v *venue) checkMainScreens(ana, ben handset) {
 		h.sees("saveContact")
 		h.checkLayout("met")
 		h.displayedCode()
+		// Stop the banner's timer, which may be about to close it.
+		evaluate[bool](h.window, `document.querySelector(".celebration")?.getAnimations().forEach(timer => timer.pause()) ?? true`)
 		for _, selector := range []string{".celebration > button", "#met a"} {
 			h.clickUnless(usable(selector, "true"), "!"+usable(selector, "true"))
 		}

@@ -111,6 +111,7 @@
 			}
 			beginPress(element);
 			press.point = point;
+			press.surface = surfaces(element).find(surface => surface.contains(document.elementFromPoint(point.x, point.y)));
 			void blockUntilInput();
 			return { point };
 		},
@@ -120,9 +121,10 @@
 			// The driver must be waiting for the result before the page blocks.
 			await network.sleep(0);
 			redraw();
-			const { element, point } = press;
+			const { element, point, surface } = press;
 			if (!element.isConnected) press.problem ??= "the page removed it between press and release";
-			const moved = !isAt(element, point) && reach(element);
+			// A press that starts on a field and ends on its label clicks neither.
+			const moved = !surface.contains(document.elementFromPoint(point.x, point.y)) && reach(surface);
 			void blockUntilInput();
 			return { point: moved || point };
 		},

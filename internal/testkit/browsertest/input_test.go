@@ -59,6 +59,7 @@ func TestInput(t *testing.T) {
 	const (
 		settling   = `text.focus(), save.dataset.settling = "", setTimeout(() => log.push(delete save.dataset.settling && "settled"), 200)`
 		responding = `save.onpointerdown = () => new Response("0").json().then(() => log.push("body"))`
+		labelling  = `addEventListener("redraw", () => text.insertAdjacentHTML("beforebegin", "<label for=text><div>Name</div></label>"))`
 		ignoring   = `text.focus(), addEventListener("click", ignore, true)`
 	)
 	for _, c := range []struct {
@@ -71,6 +72,7 @@ func TestInput(t *testing.T) {
 		{name: "ignored click", setup: ignoring, act: click, wantLog: "redraw", wantFailure: "the page ignored it"},
 		{name: "ignored Enter", setup: ignoring, act: enter, wantLog: "redraw", wantFailure: "the page ignored it"},
 		{name: "moved button", setup: `addEventListener("redraw", () => save.style.marginTop = "200px")`, act: click, wantLog: "redraw submit"},
+		{name: "label moves under the pointer", setup: labelling, act: func(b *browsertest.Browser) { b.Click("#text") }, wantLog: "redraw"},
 		{name: "replaced button", setup: `addEventListener("redraw", () => save.outerHTML += "")`, act: click, wantLog: "redraw", wantFailure: "removed it"},
 		{name: "response during a press", setup: responding, act: func(b *browsertest.Browser) { click(b); b.Wait("log.length === 3") }, wantLog: "redraw submit body"},
 		{name: "fields", setup: `text.oninput = () => log.push(text.value || "empty")`, wantLog: "redraw new empty d", act: fillFields},
