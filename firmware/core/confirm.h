@@ -9,7 +9,7 @@
 #include "prompt.h"
 
 /* Presses that are closer together than this form a series. A series that began with the counters cannot confirm, and both presses of a
-   confirmation must be in one series. So a wearer who keeps pressing at any steady rate confirms nothing. */
+   confirmation must be in one series. So a two-press prompt that appears amid steady presses is never confirmed. */
 #define CONFIRM_SERIES_MS 8000u
 
 struct confirm {
